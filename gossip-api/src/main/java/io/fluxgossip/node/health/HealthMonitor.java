@@ -253,8 +253,9 @@ public final class HealthMonitor {
     /** Publishes the health of a node that belongs to a cluster and is not leaving. */
     private void publishAsMember(boolean isAlone, List<String> faults, long nowMillis) {
         if (isIsolated) {
-            List<String> reasons =
-                    Stream.concat(ISOLATED_REASONS.stream(), faults.stream()).toList();
+            List<String> reasons = Stream.of(ISOLATED_REASONS, joining.wayOutOfIsolation(), faults)
+                    .flatMap(List::stream)
+                    .toList();
             publish(State.ISOLATED, reasons, nowMillis);
         } else if (!faults.isEmpty()) {
             publish(State.DEGRADED, faults, nowMillis);

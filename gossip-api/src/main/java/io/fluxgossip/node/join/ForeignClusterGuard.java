@@ -34,6 +34,9 @@ import java.util.zip.CRC32;
  */
 public final class ForeignClusterGuard {
 
+    /** The reason for refusing a search that this node cannot judge yet. */
+    public static final String STARTING = "this node is still starting";
+
     /** Largest number of addresses, of members, and of seeds in a search. So it takes at most 2 kB of a hello. */
     private static final int MAX_LISTED = 128;
 
@@ -106,6 +109,9 @@ public final class ForeignClusterGuard {
                 && seeds.resolvedSeedsThatAreDown()
                         .filter(seed -> !seed.equals(ownAddress))
                         .noneMatch(seed -> search.contains(ofSeed(seed, ownAddress)));
+        if (isStranger && !members.hasLocalNodeJoined()) {
+            return Optional.of(STARTING); // Its seeds may still lead it to the caller's cluster.
+        }
         return isStranger
                 ? Optional.of(ownAddress + " was the address of a lost member, and now belongs to " + self.name()
                         + ", which shares no member or seed with "

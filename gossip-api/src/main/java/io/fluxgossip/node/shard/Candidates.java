@@ -15,6 +15,7 @@ import io.fluxgossip.node.stream.Rows;
 import io.fluxgossip.node.view.LocalView;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -178,6 +179,14 @@ public final class Candidates {
                     .toList());
         });
         return limit == null ? withdrawn : withdrawn.timeout(limit, Mono.fromRunnable(this::close), loop.timers());
+    }
+
+    /** Returns the longest time that running work may take to stop. */
+    public Duration longestStopLimit() {
+        return running.stream()
+                .map(Candidate::stopLimit)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
     }
 
     /** Cancels all work at once. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a {@link Handover} would lose something by ending now. A topic is <i>at stake</i> if its last copy is
- * in the memory of this node, and a member that could take it is silent, full or restarting.
+ * on this node, and a member that could take it is silent, full, restarting or its successor.
  *
  * <p>A node that no member answers is usually the end of its cluster. It has something at stake only if the holders
  * have missed writes, or the caller has chosen a time to wait for them.
@@ -23,8 +23,11 @@ record Stakes(
     /** Time after its failure for which a holder counts as restarting. */
     private static final long RESTART_MILLIS = 60_000;
 
-    /** Time after its failure for which a holder that has missed writes is awaited, as it may be cut off. */
+    /** Time after its failure for which a silent holder that has missed writes is awaited, as it may be cut off. */
     private static final long RETURN_MILLIS = 3_600_000;
+
+    /** A member that has started this much later than this node was not started together with it. */
+    private static final long SUCCESSOR_MILLIS = 10_000;
 
     /** @param latest the transfer of the last writes; null if none has begun */
     boolean isAtStake(OpenTopic topic, @Nullable OutboundCatchUp latest) {
@@ -47,8 +50,15 @@ record Stakes(
         return isOnItsOwn && haveAllMissedWrites(topic, silent);
     }
 
-    private static boolean hasAnotherCopy(OpenTopic topic, @Nullable OutboundCatchUp latest) {
-        return topic.isKeptOnDisk() || (latest != null && LastCopy.of(latest).isDelivered());
+    private boolean hasAnotherCopy(OpenTopic topic, @Nullable OutboundCatchUp latest) {
+        return (topic.isKeptOnDisk() && !mayOthersGoOn(topic))
+                || (latest != null && LastCopy.of(latest).isDelivered());
+    }
+
+    /** A disk helps only if its node starts again, so it is no copy for members that may go on without it. */
+    private boolean mayOthersGoOn(OpenTopic topic) {
+        return topic.recipients().all().stream()
+                .anyMatch(holder -> !members.isLeaving(holder) && members.lastMessageBeforeItsEndMillis(holder) == 0);
     }
 
     private boolean mayHaveUnknownHolders() {
@@ -60,9 +70,22 @@ record Stakes(
         return terms.isPatient() || members.present().all().stream().anyMatch(links::isAnswering);
     }
 
-    /** Returns whether a holder is silent or restarting. */
+    /** Returns whether a holder is silent or restarting, or a successor may still open the topic. */
     private boolean hasExpectedHolder(OpenTopic topic, List<NodeId> silent) {
-        return !silent.isEmpty() || lostWithin(topic, RESTART_MILLIS).findAny().isPresent();
+        return !silent.isEmpty()
+                || lostWithin(topic, RESTART_MILLIS).findAny().isPresent()
+                || successorsWithout(topic).findAny().isPresent();
+    }
+
+    /** Returns the members that may be meant to replace this node, and have not opened a topic that they may write. */
+    Stream<NodeId> successorsWithout(OpenTopic topic) {
+        if (terms.onlyTopic() != null || context.isObserver()) {
+            return Stream.empty();
+        }
+        return members.present().all().stream()
+                .filter(member -> member.generation() > context.self().generation() + SUCCESSOR_MILLIS)
+                .filter(member -> members.isStaying(member) && topic.mayWrite(member))
+                .filter(topic.holders()::lacks);
     }
 
     /** Returns whether there are silent or failed holders, and none of them has received all writes. */
@@ -86,9 +109,11 @@ record Stakes(
                 .map(NodeId::name);
     }
 
-    /** A holder that a later node has followed is not expected back. */
+    /** A holder that a later node has followed is not expected back, nor is one whose port has long been closed. */
     private Stream<NodeId> failedHolders(OpenTopic topic) {
-        return lostWithin(topic, RETURN_MILLIS)
+        return Stream.concat(
+                        lostWithin(topic, RESTART_MILLIS),
+                        lostWithin(topic, RETURN_MILLIS).filter(members::hasFallenSilent))
                 .filter(holder -> members.hasFailed(holder) && !members.hasSuccessor(holder));
     }
 
