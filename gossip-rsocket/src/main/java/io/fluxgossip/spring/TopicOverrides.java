@@ -4,6 +4,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.TopicSettings;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,7 +84,16 @@ final class TopicOverrides {
         S limited = value(spec.name(), "max-keys", Integer.class)
                 .map(changed::maxKeys)
                 .orElse(changed);
-        return value(spec.name(), "partial", Boolean.class).orElse(false) ? limited.partial() : limited;
+        S partial = value(spec.name(), "partial", Boolean.class).orElse(false) ? limited.partial() : limited;
+        return value(spec.name(), "ordered", Boolean.class).orElse(false) ? ordered(partial) : partial;
+    }
+
+    @SuppressWarnings("unchecked") // the spec keeps its class
+    private static <S extends TopicSettings<S>> S ordered(S spec) {
+        if (!(spec instanceof TopicSpec<?, ?> values)) {
+            throw invalid(spec.name(), "ordered", true, "merging topics and events cannot be ordered");
+        }
+        return (S) values.ordered();
     }
 
     /** Returns the stream that {@code stale-after} and {@code stale-ack} describe; empty without the former. */
@@ -146,7 +156,7 @@ final class TopicOverrides {
                 .filter(property -> !matched.contains(property))
                 .forEach(property -> LOG.warn(
                         "{} has no effect: the topics of beans are {}, and their settings mode, interval, max-keys,"
-                                + " partial, and stale-after with stale-ack",
+                                + " partial, ordered, and stale-after with stale-ack",
                         property.name,
                         topics));
     }

@@ -24,6 +24,7 @@ record TopicProperties(@DefaultValue Map<String, Topic> topics) {
      *     is set.
      * @param maxKeys Largest number of keys.
      * @param partial Whether this instance is ready even if its limits allow only a part of the topic.
+     * @param ordered Whether readers see only states that each writer has had, and steps only whole.
      * @param staleAfter Age of the last successful check of this instance's copy, beyond which the topic is reported as
      *     stale in the health, the log and OpenFeature. No checks are made by default.
      * @param staleAck Members with which those checks compare: holders (the default), holders-or-alone, or a number
@@ -34,6 +35,7 @@ record TopicProperties(@DefaultValue Map<String, Topic> topics) {
             @Nullable Duration interval,
             @Nullable Integer maxKeys,
             @Nullable Boolean partial,
+            @Nullable Boolean ordered,
             @Nullable Duration staleAfter,
             @Nullable String staleAck) {}
 

@@ -475,7 +475,8 @@ public final class JournalWriter {
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
     private void onChangesStored(State piece) {
-        if (piece.last() || changes.hasWholeBatch) {
+        // A restart leaves out the steps of an ordered topic whose rest is not stored.
+        if (piece.last() || (changes.hasWholeBatch && replica.staged() == null)) {
             changeCursor.onPieceStored();
         }
         List<OneTimeSignal> satisfied = currentBatchWaiters;

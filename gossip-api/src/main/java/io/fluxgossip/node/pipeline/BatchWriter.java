@@ -48,7 +48,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     private static final long MAX_REQUESTED_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
     // Heap of a batch that is ahead, in addition to its keys and values
-    private static final long ENTRY_OVERHEAD_BYTES = 150;
+    static final long ENTRY_OVERHEAD_BYTES = 150;
     private static final long BATCH_OVERHEAD_BYTES = 1_000;
 
     /** Number of elements that are requested ahead. More are requested when three quarters of them are taken. */

@@ -26,6 +26,9 @@ public final class JournalReader {
 
     private final Replica replica;
 
+    /** The segments of an ordered topic whose steps go on in a later record. A crash may have lost that one. */
+    private final StagedSegments staged;
+
     /** Receives the updates of each merge. They are discarded, since there are no subscribers yet. */
     private final List<Update> discardedUpdates = new ArrayList<>();
 
@@ -38,6 +41,7 @@ public final class JournalReader {
     public JournalReader(String topic, NodeId self) {
         replica = Replica.forRestore(topic, self);
         replica.setMembers(NO_MEMBERS);
+        staged = new StagedSegments(replica.keyIndex(), () -> 0);
     }
 
     /**
@@ -65,7 +69,10 @@ public final class JournalReader {
                 segment.deleted().forEach(write -> applyRemoval(write, segment));
             } else {
                 // Owned values stay hidden until their owner is seen again. No timestamp is refused as too high.
-                replica.restore(segment.orphaned(), discardedUpdates);
+                boolean mayWait = segment.horizon() > segment.upTo() || staged.hasSegmentsOf(segment.origin());
+                for (Run whole : mayWait ? staged.offer(segment) : List.of(segment)) {
+                    replica.restore(whole.orphaned(), discardedUpdates);
+                }
             }
             discardedUpdates.clear();
         }
@@ -108,8 +115,9 @@ public final class JournalReader {
         }
     }
 
-    /** Sets the limits for further writes. */
+    /** Ends the reading, and sets the limits for further writes. */
     public void setLimits(Limits limits) {
+        staged.dropAll();
         replica.setLimits(limits);
     }
 

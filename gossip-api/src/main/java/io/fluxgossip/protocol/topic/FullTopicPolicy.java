@@ -96,6 +96,19 @@ public final class FullTopicPolicy {
         }
     }
 
+    /** Works like {@link #checkWrite} for the writes of a step together. */
+    public void checkStep(List<PendingWrite> step) {
+        try {
+            replica.checkStep(step);
+        } catch (WriteRefusedException refused) {
+            Capacity.Need need = replica.capacity().needOf(step);
+            if (refused.limit() == WriteRefusedException.Limit.MAX_ENTRY_BYTES
+                    || !(makeRoom(need) || makeRoomInOtherTopics(need))) {
+                throw refused;
+            }
+        }
+    }
+
     /** Drops hidden values until there is this much room, and returns whether there is. */
     private boolean makeRoom(Capacity.Need need) {
         return dropHiddenUntil(() -> replica.capacity().fits(need));

@@ -22,7 +22,7 @@ final class TopicsCommand extends ObserverCommand {
                 .flatMap(report -> report.topics().stream())
                 .sorted(Comparator.comparing(TopicInfo::name))
                 .collect(Collectors.groupingBy(
-                        topic -> List.of(topic.name(), topic.kind(), topic.mode()),
+                        topic -> List.of(topic.name(), topic.kind(), topic.isOrdered(), topic.mode()),
                         LinkedHashMap::new,
                         Collectors.toList()));
         out.table(
@@ -41,7 +41,7 @@ final class TopicsCommand extends ObserverCommand {
         TopicInfo largest = Collections.max(reports, Comparator.comparingLong(TopicInfo::keys));
         ObjectNode row = Output.row()
                 .put("name", largest.name())
-                .put("kind", ObservedCluster.nameOf(largest.kind()))
+                .put("kind", largest.isOrdered() ? "ordered" : ObservedCluster.nameOf(largest.kind()))
                 .put("mode", largest.mode())
                 .put("members", reports.size())
                 .put("keys", largest.keys())
@@ -49,8 +49,9 @@ final class TopicsCommand extends ObserverCommand {
         ArrayNode lacking = row.putArray("lacking");
         observed.reports().stream()
                 .filter(report -> report.status() == MemberTopics.Status.REPORTED)
-                .filter(report ->
-                        report.topics().stream().noneMatch(topic -> topic.name().equals(largest.name())))
+                .filter(report -> report.topics().stream()
+                        .noneMatch(topic ->
+                                topic.name().equals(largest.name()) && (topic.isOrdered() || !largest.isOrdered())))
                 .forEach(report -> lacking.add(report.member().name()));
         return row;
     }

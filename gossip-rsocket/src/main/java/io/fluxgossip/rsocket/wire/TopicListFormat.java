@@ -29,6 +29,7 @@ final class TopicListFormat {
     private static final int TTL = 7 << Tags.SHIFT | Tags.VARINT;
     private static final int NOT_READY = 8 << Tags.SHIFT | Tags.VARINT;
     private static final int NO_LONGER_READABLE = 9 << Tags.SHIFT | Tags.VARINT;
+    private static final int ORDERED = 10 << Tags.SHIFT | Tags.VARINT;
 
     private static final int MAX_MODE_BYTES = 3 * TopicList.MAX_MODE_CHARS;
 
@@ -64,7 +65,8 @@ final class TopicListFormat {
                 .flag(WRITABLE, topic.isWritable())
                 .number(TTL, topic.ttlMillis())
                 .flag(NOT_READY, list.notReady().contains(topic.name()))
-                .flag(NO_LONGER_READABLE, list.noLongerReadable().contains(topic.name()));
+                .flag(NO_LONGER_READABLE, list.noLongerReadable().contains(topic.name()))
+                .flag(ORDERED, topic.isOrdered());
     }
 
     static TopicList read(FieldReader in) {
@@ -108,6 +110,7 @@ final class TopicListFormat {
         long bytes = 0;
         boolean isWritable = false;
         long ttlMillis = 0;
+        boolean isOrdered = false;
         boolean isReady = true;
         boolean isNoLongerReadable = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
@@ -120,6 +123,7 @@ final class TopicListFormat {
                 case WRITABLE -> isWritable = in.flag();
                 case NOT_READY -> isReady = !in.flag();
                 case NO_LONGER_READABLE -> isNoLongerReadable = in.flag();
+                case ORDERED -> isOrdered = in.flag();
                 case TTL -> ttlMillis = in.number("lifetime of a topic");
                 default -> in.skip(tag);
             }
@@ -133,6 +137,6 @@ final class TopicListFormat {
         if (isNoLongerReadable) {
             noLongerReadable.add(name);
         }
-        return Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable, ttlMillis));
+        return Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable, ttlMillis, isOrdered));
     }
 }

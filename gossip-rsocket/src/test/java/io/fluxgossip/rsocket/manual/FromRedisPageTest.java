@@ -66,7 +66,10 @@ class FromRedisPageTest {
 
     private Instance instanceOn(String name) {
         return new Instance(
-                cluster.node(name).topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())), cluster.scheduler());
+                cluster.node(name)
+                        .topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())
+                                .ordered()),
+                cluster.scheduler());
     }
 
     private void logIn(String id) {
@@ -80,7 +83,7 @@ class FromRedisPageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(doubles = {0})
+    @ValueSource(doubles = {0, 0.05})
     void nextRequestOnAnotherInstanceSeesEachLoginAndLogout(double loss) {
         cluster.advance(ofSeconds(5));
         cluster.loss(loss);
@@ -96,7 +99,7 @@ class FromRedisPageTest {
                 answered++;
             }
         }
-        assertThat(answered).isGreaterThanOrEqualTo(loss == 0 ? 50 : 45);
+        assertThat(answered).isGreaterThanOrEqualTo(loss == 0 ? 50 : 40);
     }
 
     @Test

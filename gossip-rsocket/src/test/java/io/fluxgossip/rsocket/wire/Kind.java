@@ -86,7 +86,8 @@ enum Kind {
                                                 any.number(),
                                                 any.number(),
                                                 any.flag(),
-                                                any.number())),
+                                                any.number(),
+                                                any.flag())),
                                         any.flag()
                                                 ? null
                                                 : any.list(

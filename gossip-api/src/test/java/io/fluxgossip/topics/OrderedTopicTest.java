@@ -1,0 +1,196 @@
+package io.fluxgossip.topics;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Scope;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Steps arrive whole, and a reader says when it waits for one. The storm of all features checks each state. */
+class OrderedTopicTest {
+
+    private static final TopicSpec<String, String> PLAIN = TopicSpec.of("board", Codec.utf8(), Codec.utf8());
+    private static final TopicSpec<String, String> ORDERED = PLAIN.ordered();
+    private static final int KEYS = 1_000;
+
+    private final MemoryStorage disks = new MemoryStorage(1);
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(
+                    2, 1, node -> node.storage(disks).meters(meters))
+            .latency(ofMillis(1));
+
+    private static Map<String, String> step(int number, int keys) {
+        String value = number + " " + "x".repeat(600);
+        return IntStream.range(0, keys).boxed().collect(Collectors.toMap(key -> "k" + key, _ -> value));
+    }
+
+    /** Returns the numbers of different values that the states of a topic have had. */
+    private static Set<Integer> mixturesOf(Topic<String, String> topic) {
+        Set<Integer> mixtures = new HashSet<>();
+        topic.states()
+                .filter(state -> state.size() > 0)
+                .subscribe(
+                        state -> mixtures.add(
+                                state.size() < KEYS
+                                        ? -1
+                                        : Set.copyOf(state.entries().values()).size()),
+                        _ -> {});
+        return mixtures;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stepsArriveWholeInBothModesAndAcrossASwitch(boolean isSync) {
+        Mode first = isSync ? Mode.sync() : Mode.async(Duration.ofMinutes(1));
+        List<Topic<String, String>> copies = cluster.topics(ORDERED.mode(first));
+        Set<Integer> mixtures = mixturesOf(copies.get(1));
+        cluster.bandwidth("n2", 500_000);
+
+        copies.get(0).putAll(step(1, KEYS)).block();
+        cluster.advance(Duration.ofMinutes(3));
+        copies.get(0).putAll(step(2, KEYS)).block();
+        copies.get(0)
+                .switchTo(isSync ? Mode.async(ofSeconds(1)) : Mode.sync(), Scope.CLUSTER)
+                .subscribe();
+        cluster.runUntilConverged();
+
+        assertThat(mixtures).containsExactly(1);
+        assertThat(copies.get(1).snapshot()).isEqualTo(step(2, KEYS));
+    }
+
+    @Test
+    void versionOfAWriteStandsForItsPutsAndRemovals() {
+        List<Topic<String, String>> copies = cluster.topics(ORDERED);
+        copies.get(0).put("open", "yes").block();
+        cluster.runUntilConverged();
+        cluster.bandwidth("n2", 500_000);
+
+        Version version = Objects.requireNonNull(
+                copies.get(0).write(step(1, KEYS), Set.of("open")).block());
+        cluster.await(copies.get(1).await(version));
+
+        assertThat(copies.get(1).snapshot()).isEqualTo(step(1, KEYS));
+    }
+
+    @Test
+    void stepIsRefusedAsAWholeAndMayUseTheRoomThatItFrees() {
+        Topic<String, String> topic = cluster.node("n1").topic(ORDERED.maxKeys(2));
+        topic.putAll(Map.of("a", "1", "b", "1")).block();
+
+        assertThatThrownBy(topic.putAll(Map.of("a", "2", "c", "2"))::block).hasMessageContaining("maxKeys");
+        assertThatThrownBy(topic.write(Map.of("c", "x".repeat(70_000)), Set.of("a"))::block)
+                .hasMessageContaining("maxEntryBytes");
+        assertThatThrownBy(topic.putAll(step(0, 250_001))::block).hasMessageContaining("at most 250000");
+        assertThatThrownBy(topic.write(Map.of("a", "2"), Set.of("a"))::block)
+                .hasMessageContaining("both put and removed");
+        assertThat(topic.snapshot()).isEqualTo(Map.of("a", "1", "b", "1"));
+
+        topic.write(Map.of("c", "2"), Set.of("a")).block();
+        assertThat(topic.snapshot()).isEqualTo(Map.of("b", "1", "c", "2"));
+    }
+
+    @Test
+    void stepsNeedTheOption() {
+        assertThatThrownBy(cluster.node("n1").topic(PLAIN).write(Map.of("a", "1"), Set.of())::block)
+                .hasMessageContaining("ordered()");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void restartBetweenTwoRecordsOfAStepHasAllOfItOrNothing(int storedRecords) {
+        cluster.crash("n2");
+        Topic<String, String> topic = cluster.node("n1").topic(ORDERED.durable());
+        cluster.await(topic.putAll(step(1, KEYS)));
+        disks.latency("n1", ofMillis(50), cluster.scheduler());
+        int records = disks.records("n1");
+        topic.putAll(step(2, KEYS)).onErrorComplete().subscribe();
+        cluster.runUntil(() -> disks.records("n1") == records + storedRecords);
+        disks.crash("n1");
+        cluster.crash("n1");
+        disks.latency("n1", Duration.ZERO, cluster.scheduler());
+
+        Topic<String, String> restarted = cluster.restart("n1").topic(ORDERED.durable());
+
+        assertThat(restarted.snapshot()).isIn(List.of(step(1, KEYS), step(2, KEYS)));
+    }
+
+    @Test
+    void readerNamesTheWriterOfAStepThatDoesNotArrive() {
+        List<Topic<String, String>> copies = cluster.topics(ORDERED);
+        cluster.advance(ofSeconds(5));
+        cluster.bandwidth("n2", 30_000);
+        copies.get(0).putAll(step(1, KEYS)).block();
+
+        cluster.advance(ofSeconds(15));
+
+        assertThat(cluster.node("n2").currentHealth().reasons().toString()).contains("topic 'board'", "step of n1");
+        assertThat(meters.get("flux.gossip.step.wait").tag("node", "n2").gauge().value())
+                .isBetween(10_000.0, 15_000.0);
+        cluster.runUntilConverged();
+        cluster.advance(ofSeconds(2));
+        assertThat(cluster.node("n2").currentHealth().reasons()).isEmpty();
+    }
+
+    @Test
+    void holderWithoutTheOptionIsNamedOnce() {
+        try (LogLines log = LogLines.ofAllLevels()) {
+            cluster.node("n1").topic(ORDERED).put("k", "v").block();
+            cluster.node("n2").topic(PLAIN);
+            cluster.advance(ofSeconds(30));
+
+            assertThat(log.linesOfThisThread())
+                    .filteredOn(line -> line.contains("'board' is not ordered on n2"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void waitingSegmentsOnABreakingLineTakeAboutOneCopyOfTheBudget() {
+        Topic<String, String> writer = cluster.node("n1").topic(ORDERED);
+        writer.putAll(step(0, KEYS)).block();
+        cluster.advance(ofSeconds(5));
+        cluster.bandwidth("n2", 20_000);
+        Topic<String, String> reader = cluster.node("n2").topic(ORDERED);
+        long most = 0;
+        for (int round = 1; round <= 20; round++) {
+            writer.putAll(step(round, KEYS)).block();
+            cluster.advance(ofSeconds(17));
+            most = Math.max(
+                    most,
+                    ((LocalTopic<?, ?>) reader).replica().capacity().occupancy().heapBytes());
+            cluster.partition("n2");
+            cluster.advance(ofSeconds(30));
+            cluster.heal();
+        }
+
+        assertThat(reader.size()).isZero();
+        assertThat(most).isBetween(KEYS * 300L, KEYS * 1_500L);
+        cluster.runUntilConverged();
+        assertThat(reader.snapshot()).isEqualTo(step(20, KEYS));
+    }
+}
