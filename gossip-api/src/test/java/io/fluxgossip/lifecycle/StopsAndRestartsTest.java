@@ -180,4 +180,22 @@ class StopsAndRestartsTest {
         assertThat(ready).isNotDone();
         assertThat(node.currentHealth().toString()).contains("joinUnansweredWithin");
     }
+
+    @Test
+    void coldStartWithSlowHandshakesOpensAboutOneConnectionForEachPair() {
+        cluster.latency(ofMillis(150), ofMillis(300));
+        Seeds seed = Seeds.fixed(cluster.node("n1").address());
+        cluster.topics(SPEC);
+        for (int number = 3; number <= 16; number++) {
+            cluster.add("n" + number, node -> node.seeds(seed)).topic(SPEC);
+            cluster.advance(ofMillis(20));
+        }
+        cluster.runUntil(() ->
+                cluster.nodes().stream().allMatch(node -> node.currentMembers().size() == 15));
+
+        long dials = cluster.nodes().stream()
+                .mapToLong(node -> cluster.counts(node.id().name()).dials())
+                .sum();
+        assertThat(dials).isBetween(120L, 132L);
+    }
 }

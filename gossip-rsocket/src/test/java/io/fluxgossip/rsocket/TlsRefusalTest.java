@@ -109,7 +109,7 @@ class TlsRefusalTest {
     @Test
     void aNodeWithoutTlsIsRefused() {
         GossipNode intruder = intruder(spec -> spec);
-        log.await("connection from", "it does not use TLS, which this node requires");
+        log.await("connection from", "it has connected without TLS");
         log.await("connection to", "it speaks TLS, and this node has neither");
         assertNothingWasReplicated(intruder);
     }

@@ -52,11 +52,21 @@ public final class PeerLink {
     private long renewedMillis;
     private long signOfLifeMillis;
     private long clockSentMillis;
+    private long expectedUntilMillis;
 
     PeerLink(NodeId peer, long number, Function<PeerLink, Conversation> conversations) {
         this.peer = peer;
         this.number = number;
         this.conversation = conversations.apply(this);
+    }
+
+    /** Leaves the dial to the peer until that time. */
+    void expectUntil(long millis) {
+        expectedUntilMillis = millis;
+    }
+
+    boolean isExpectedAt(long nowMillis) {
+        return nowMillis < expectedUntilMillis;
     }
 
     public NodeId peer() {

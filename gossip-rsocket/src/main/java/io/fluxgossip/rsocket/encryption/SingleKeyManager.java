@@ -27,7 +27,8 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     /** Returns the alias of the node's key if its algorithm is one of those that the handshake allows; else null. */
     private @Nullable String aliasIfTypeMatches(String... keyTypes) {
         String ownKeyType = credentials.certificate().getPublicKey().getAlgorithm();
-        return Stream.of(keyTypes).anyMatch(ownKeyType::equals) ? ALIAS : null;
+        // Bouncy Castle appends the curve, as in "EC/secp256r1".
+        return Stream.of(keyTypes).map(type -> type.split("/", 2)[0]).anyMatch(ownKeyType::equals) ? ALIAS : null;
     }
 
     @Override
