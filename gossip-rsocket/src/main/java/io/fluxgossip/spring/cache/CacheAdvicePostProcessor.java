@@ -67,18 +67,24 @@ final class CacheAdvicePostProcessor implements BeanPostProcessor, PriorityOrder
         }
         boolean isUpdate = evictsOnPut && operations.stream().anyMatch(CachePutOperation.class::isInstance);
         DeferredEvictions evictions = new DeferredEvictions();
+        Caller caller = new Caller();
         if (REACTIVE_TYPES.contains(method.getReturnType())) {
-            Object result = new CacheCall(isUpdate, evictions).invoke(advice, call);
+            Object result = switch (new CacheCall(isUpdate, evictions, caller).invoke(advice, call)) {
+                case Mono<?> mono -> mono.doFirst(caller::onSubscribed);
+                case Flux<?> flux -> flux.doFirst(caller::onSubscribed);
+                case null -> null;
+                case Object other -> other;
+            };
             return postTransaction == null ? result : postTransaction.repeating(evictions, result);
         }
         if (evictsBeforeItsTransaction(operations, method, type)) {
             try {
-                return new CacheCall(isUpdate, evictions).invoke(advice, call);
+                return new CacheCall(isUpdate, evictions, caller).invoke(advice, call);
             } finally {
                 evictions.repeat(/* wasWithin= */ false);
             }
         }
-        return new CacheCall(isUpdate, CacheCall.current().deferred()).invoke(advice, call);
+        return new CacheCall(isUpdate, CacheCall.current().deferred(), caller).invoke(advice, call);
     }
 
     private boolean evictsBeforeItsTransaction(Collection<CacheOperation> operations, Method method, Class<?> type) {

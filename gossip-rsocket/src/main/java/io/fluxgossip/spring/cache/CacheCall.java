@@ -14,8 +14,12 @@ import org.springframework.util.ClassUtils;
  *
  * @param isUpdate whether a put without a read before it is that of {@code @CachePut}, and evicts on other instances
  * @param deferred collects what {@link PostTransactionEvictions} repeats; null if it has nothing to do for this call
+ * @param caller null outside of a method that evicts or updates
  */
-record CacheCall(boolean isUpdate, @Nullable DeferredEvictions deferred) {
+record CacheCall(
+        boolean isUpdate,
+        @Nullable DeferredEvictions deferred,
+        @Nullable Caller caller) {
 
     static final boolean HAS_SPRING_TX = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronization", CacheCall.class.getClassLoader());
@@ -23,7 +27,7 @@ record CacheCall(boolean isUpdate, @Nullable DeferredEvictions deferred) {
     /** The call of this thread; null outside of a method that evicts or updates. */
     private static final ThreadLocal<@Nullable CacheCall> CURRENT = new ThreadLocal<>();
 
-    static final CacheCall NONE = new CacheCall(false, null);
+    static final CacheCall NONE = new CacheCall(false, null, null);
 
     /** An eviction that a cache repeats when a transaction has ended. */
     interface Repetition {

@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which values were loaded before an eviction. A load begins when an entry is not found, and ends when it is
@@ -36,11 +38,33 @@ final class Loads {
     /** Number of evictions of any key. It may be read without the lock. */
     private final AtomicLong evictions = new AtomicLong();
 
-    /** The number of the last eviction of the keys with each hash code; the latest ones are last. */
-    private final Map<Integer, Long> recentEvictions = new LinkedHashMap<>();
+    /** The last eviction of the keys with each hash code; the latest ones are last. */
+    private final Map<Integer, Eviction> recentEvictions = new LinkedHashMap<>();
 
-    /** The number of the last eviction that may have been that of any key. */
-    private long lastEvictionOfAnyKey;
+    /** The last eviction that may have been that of any key. */
+    private Eviction lastOfAnyKey = Eviction.NONE;
+
+    /** The number of the last eviction that is no longer among the recent ones. */
+    private long lastForgotten;
+
+    /**
+     * The last eviction of some keys.
+     *
+     * @param caller null unless an annotated method of this instance has made it
+     * @param previous the number of the last one before it that another caller has made
+     */
+    private record Eviction(long number, @Nullable Caller caller, long tick, long previous) {
+        static final Eviction NONE = new Eviction(0, null, 0, 0);
+
+        Eviction followedBy(long next, @Nullable Caller by) {
+            return new Eviction(next, by, Caller.tick(), by != null && by.equals(caller) ? previous : number);
+        }
+
+        /** Returns the number of the last eviction that is not known to precede the work of a caller. */
+        long numberFor(@Nullable Caller updater) {
+            return updater != null && caller != null && updater.follows(caller, tick) ? previous : number;
+        }
+    }
 
     /** One load, and the number of evictions before it. */
     record Ticket(Object key, long owner, Group group, long evictions) {}
@@ -130,28 +154,35 @@ final class Loads {
 
     /** Returns whether a key may have been evicted since {@link #evictionCount} had this value. */
     boolean mayBeEvictedSince(Object key, long count) {
-        return lastEvictionOfAnyKey > count || recentEvictions.getOrDefault(key.hashCode(), 0L) > count;
+        return mayBeEvictedSince(key, count, null);
     }
 
-    void evicted(Object key) {
-        recentEvictions.remove(key.hashCode());
-        recentEvictions.put(key.hashCode(), evictions.incrementAndGet());
+    /** Leaves out an eviction that the caller of an update has put before it. */
+    boolean mayBeEvictedSince(Object key, long count, @Nullable Caller updater) {
+        return lastForgotten > count
+                || lastOfAnyKey.numberFor(updater) > count
+                || recentEvictions.getOrDefault(key.hashCode(), Eviction.NONE).numberFor(updater) > count;
+    }
+
+    void evicted(Object key, @Nullable Caller by) {
+        Eviction last = Objects.requireNonNullElse(recentEvictions.remove(key.hashCode()), Eviction.NONE);
+        recentEvictions.put(key.hashCode(), last.followedBy(evictions.incrementAndGet(), by));
         if (recentEvictions.size() > MAX_RECENT_EVICTIONS) {
-            Iterator<Long> eldest = recentEvictions.values().iterator();
-            lastEvictionOfAnyKey = Math.max(lastEvictionOfAnyKey, eldest.next());
+            Iterator<Eviction> eldest = recentEvictions.values().iterator();
+            lastForgotten = eldest.next().number;
             eldest.remove();
         }
         outdateLoadsOf(key);
     }
 
-    void allEvicted() {
-        unknownKeyEvicted();
+    void allEvicted(@Nullable Caller by) {
+        unknownKeyEvicted(by);
         all.keySet().forEach(this::outdateLoadsOf);
     }
 
     /** Records the eviction of a key that no load has, but that a running update may be about to put. */
-    void unknownKeyEvicted() {
-        lastEvictionOfAnyKey = evictions.incrementAndGet();
+    void unknownKeyEvicted(@Nullable Caller by) {
+        lastOfAnyKey = lastOfAnyKey.followedBy(evictions.incrementAndGet(), by);
     }
 
     private void outdateLoadsOf(Object key) {

@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.spring.TestTransactions;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -61,10 +65,12 @@ class EvictionStormTest {
         private final GossipCacheManager caches;
         private final List<Runnable> loads = new ArrayList<>();
 
-        /** Whether it has evicted in this round. A crash would then lose evictions that it has not sent yet. */
-        private boolean hasEvicted;
+        private final Set<NodeId> met = new HashSet<>();
 
         Instance(GossipNode node) {
+            node.members()
+                    .contextWrite(NodeInternals.LASTING)
+                    .subscribe(event -> met.add(event.member().id()));
             this.node = node;
             this.caches = GossipCacheManager.overCaffeine(node);
         }
@@ -171,7 +177,6 @@ class EvictionStormTest {
         }
 
         private void evict(Instance one, Row row) {
-            one.hasEvicted = true;
             if (random.nextInt(100) == 0) {
                 one.cacheOf(row).clear();
             } else {
@@ -200,14 +205,16 @@ class EvictionStormTest {
             update(one, row);
         }
 
+        /** An instance that crashes before another one has met it leaves no trace of its evictions there. */
         private void restart(Instance one) {
-            if (!one.hasEvicted) {
+            if (!instances.stream().allMatch(other -> other.equals(one) || other.met.contains(one.node.id()))) {
+                return;
+            }
+            if (hasFault || random.nextBoolean()) {
                 cluster.crash(one.name());
                 hasFault = true;
-            } else if (!hasFault) {
-                cluster.runUntil(one.node.leave().toFuture()::isDone);
             } else {
-                return;
+                cluster.runUntil(one.node.leave().toFuture()::isDone);
             }
             instances.set(instances.indexOf(one), new Instance(cluster.restart(one.name())));
         }
@@ -229,7 +236,6 @@ class EvictionStormTest {
             cluster.advance(ofSeconds(hasFault ? 150 : 20));
             for (Instance one : instances) {
                 finishLoads(one);
-                one.hasEvicted = false;
             }
             hasFault = false;
         }

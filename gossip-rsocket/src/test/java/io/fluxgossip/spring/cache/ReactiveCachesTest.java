@@ -1,12 +1,22 @@
 package io.fluxgossip.spring.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.spring.Applications;
+import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -35,6 +45,23 @@ public class ReactiveCachesTest {
             return Mono.fromSupplier(calls::incrementAndGet);
         }
 
+        @CacheEvict(cacheNames = "reactive", allEntries = true)
+        public Mono<Void> clear() {
+            return Mono.empty();
+        }
+
+        @CachePut("reactive")
+        public Mono<Integer> save(String id) {
+            return Mono.just(-1);
+        }
+
+        @Caching(
+                evict = @CacheEvict(cacheNames = "plain", allEntries = true, beforeInvocation = true),
+                put = @CachePut("plain"))
+        public int replaceAll(String id) {
+            return -1;
+        }
+
         @Cacheable("plain")
         public int now(String id) {
             return calls.incrementAndGet();
@@ -59,6 +86,46 @@ public class ReactiveCachesTest {
                     assertThat(prices.thread("tea"))
                             .as("the caller loads")
                             .isEqualTo(Thread.currentThread().getName());
+                });
+    }
+
+    @Test
+    void putIsKeptAfterTheCallersOwnEvictionButNotAfterALaterOne() {
+        Applications.autoConfigured()
+                .withUserConfiguration(Shop.class)
+                .withPropertyValues("fluxgossip.caches=true")
+                .run(context -> {
+                    Prices prices = context.getBean(Prices.class);
+                    prices.clear().then(prices.save("tea")).block(Applications.LIMIT);
+                    assertThat(prices.later("tea").block(Applications.LIMIT)).isEqualTo(-1);
+                    prices.replaceAll("tea");
+                    assertThat(prices.now("tea")).isEqualTo(-1);
+
+                    Mono<Integer> computedBefore = prices.save("rum");
+                    prices.clear().then(computedBefore).block(Applications.LIMIT);
+                    assertThat(prices.later("rum").block(Applications.LIMIT)).isPositive();
+                });
+    }
+
+    @Test
+    void callerThatWaitsForAnInterruptedLoadLoadsItself() {
+        Applications.autoConfigured()
+                .withUserConfiguration(Shop.class)
+                .withPropertyValues("fluxgossip.caches=true")
+                .run(context -> {
+                    Cache cache = Objects.requireNonNull(
+                            context.getBean(CacheManager.class).getCache("once"));
+                    FutureTask<@Nullable String> waiting = new FutureTask<>(() -> cache.get("tea", () -> "2.50"));
+                    Thread waiter = new Thread(waiting);
+
+                    assertThatThrownBy(() -> cache.get("tea", () -> {
+                                waiter.start();
+                                Await.until("the second caller waits", () -> waiter.getState() == Thread.State.WAITING);
+                                throw new InterruptedException();
+                            }))
+                            .hasCauseInstanceOf(InterruptedException.class);
+
+                    assertThat(waiting).succeedsWithin(Applications.LIMIT).isEqualTo("2.50");
                 });
     }
 }
