@@ -22,11 +22,11 @@ import org.springframework.core.env.Environment;
 final class UnknownProperties {
 
     /**
-     * Names that are not reported: the settings of topics, which {@link TopicOverrides} checks, and the variables that
+     * Properties, as {@code name=value}, that are not reported: the settings of topics, which {@link TopicOverrides} checks, and the variables that
      * Kubernetes sets for a Service called fluxgossip.
      */
-    private static final Pattern OF_OTHERS =
-            Pattern.compile("fluxgossip\\.(topics[.\\[].*|(port|service)([-.\\[].*)?)");
+    private static final Pattern OF_OTHERS = Pattern.compile(
+            "(?s)fluxgossip\\.(topics[.\\[].*|service\\.(host|port.*)=.*|port[.\\[][0-9]+.*|port=(tcp|udp|sctp)://.*)");
 
     private UnknownProperties() {}
 
@@ -44,8 +44,9 @@ final class UnknownProperties {
         }
         return unbound.stream()
                 .filter(property -> !check.origins.contains(String.valueOf(property.getOrigin())))
-                .filter(property ->
-                        !OF_OTHERS.matcher(property.getName().toString()).matches())
+                .filter(property -> !OF_OTHERS
+                        .matcher(property.getName() + "=" + property.getValue())
+                        .matches())
                 .toList();
     }
 

@@ -18,6 +18,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that a node without a valid cluster key is refused, that both sides log the reason, and that no data is
@@ -97,7 +99,7 @@ class ClusterKeyTest {
         assertRefused(
                 spec -> spec.secret(Keyring.of(OLD)),
                 spec -> spec,
-                "it does not use TLS",
+                "it has connected without TLS",
                 "this node has neither a cluster key nor a certificate");
     }
 
@@ -154,5 +156,14 @@ class ClusterKeyTest {
                     "marked", spec -> spec.secret(Keyring.of("\uFEFF" + key)).seeds(Seeds.fixed(plain.address())));
             Cluster.awaitMet(marked, "plain");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"0123456789\r\nabcdefghij\r\n", "\uFEFF 0123456789\nabcdefghij", " \uFEFF0123456789\rabcdefghij"
+            })
+    void keyIsTheSameHoweverItsFileWasSaved(String saved) {
+        assertThat(Keyring.of(saved).keys())
+                .isEqualTo(Keyring.of("0123456789\nabcdefghij").keys());
     }
 }

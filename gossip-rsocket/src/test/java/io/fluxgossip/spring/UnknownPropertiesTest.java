@@ -38,6 +38,8 @@ class UnknownPropertiesTest {
         "FLUXGOSSIP_EXPECTED_MEMBERS, ''",
         "FLUXGOSSIP_TOPICS_FEATURE_FLAGS_MAX_KEYS, 5",
         "FLUXGOSSIP_PORT_7400_TCP_ADDR, 10.0.0.1",
+        "FLUXGOSSIP_PORT, tcp://10.0.0.1:7400",
+        "FLUXGOSSIP_SERVICE_PORT_GOSSIP, 7400",
         "FLUXGOSSIP_SERVICE_HOST, 10.0.0.1"
     })
     void onlyTheMisspeltVariableIsUnknown(String variable, String value) {
@@ -72,5 +74,12 @@ class UnknownPropertiesTest {
                                 "fluxgossip.keys[0]", "k",
                                 "fluxgossip.join-timeout", "2s")))
                 .isEmpty();
+    }
+
+    @Test
+    void portThatAUserHasSetIsUnknown() {
+        assertThat(unknown(Map.of("FLUXGOSSIP_PORT", "7400"), Map.of())).containsExactly("fluxgossip.port");
+        assertThat(unknown(Map.of(), Map.of("fluxgossip.port", "7400", "fluxgossip.service-name", "shop")))
+                .hasSize(2);
     }
 }

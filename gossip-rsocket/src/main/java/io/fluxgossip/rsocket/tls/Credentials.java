@@ -30,6 +30,11 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
             throw new IllegalArgumentException("there is no certificate authority to verify peers with");
         }
         if (!keyMatches(key, chain.getFirst())) {
+            if (chain.stream().anyMatch(later -> keyMatches(key, later))) {
+                throw new IllegalArgumentException("the certificate chain has the wrong order: it begins with "
+                        + chain.getFirst().getSubjectX500Principal()
+                        + "; put the node's own certificate first, and its authorities after it");
+            }
             throw new IllegalArgumentException("the private key does not fit the certificate of "
                     + chain.getFirst().getSubjectX500Principal());
         }

@@ -36,7 +36,12 @@ final class Pem {
     /** Reads the three files. Throws an {@link IllegalArgumentException} that names the file if one is unusable. */
     static Credentials credentials(Path certificate, Path key, Path authorities) {
         List<X509Certificate> chain = certificates(certificate);
-        return new Credentials(key(key, chain.getFirst().getPublicKey()), chain, certificates(authorities));
+        // If an authority comes first, the key is still read, so that the error can name the order.
+        X509Certificate own = chain.stream()
+                .filter(one -> one.getBasicConstraints() < 0)
+                .findFirst()
+                .orElse(chain.getFirst());
+        return new Credentials(key(key, own.getPublicKey()), chain, certificates(authorities));
     }
 
     private static List<X509Certificate> certificates(Path file) {

@@ -143,4 +143,18 @@ class PemTest {
         assertThatThrownBy(() -> read(shared(Algorithm.ecp256), key))
                 .hasMessageContainingAll("holds an encrypted key", "openssl pkey");
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ecp256", "ed25519"})
+    void chainThatBeginsWithTheAuthorityIsRefusedForItsOrder(Algorithm ofAuthority) throws Exception {
+        X509Bundle authority = shared(ofAuthority);
+        X509Bundle own = new CertificateBuilder()
+                .algorithm(Algorithm.ecp256)
+                .subject("CN=b")
+                .buildIssuedBy(authority);
+        Path chain = file("tls.crt", authority.getCertificatePEM() + "\n" + own.getCertificatePEM());
+
+        assertThatThrownBy(() -> Pem.credentials(chain, file("tls.key", own.getPrivateKeyPEM()), chain))
+                .hasMessageContainingAll("wrong order", "CN=a");
+    }
 }
