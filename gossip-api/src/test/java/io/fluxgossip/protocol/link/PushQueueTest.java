@@ -155,7 +155,7 @@ class PushQueueTest {
         queue.release("t");
         queue.release("u");
         assertThat(queue.pollReleased()).isEqualTo("t");
-        assertThat(takeOne(queue, replica)).isEqualTo(Delta.of(run(A, 0, 1, 1)));
+        assertThat(takeOne(queue, replica)).isEqualTo(Delta.of(run(A, 0, 1, 1).withHorizon(2)));
         assertThat(queue.pollReleased()).isEqualTo("u");
         assertThat(queue.pollReleased()).isEqualTo("t");
         assertThat(takeOne(queue, replica)).isEqualTo(Delta.of(run(A, 1, 2, 2)));

@@ -112,7 +112,8 @@ class DeltaBuilderTest {
         }
         int bytes = WireSize.runHeader(A) + WireSize.DORMANT_TOMBSTONE + WireSize.entry(entry(A, 2));
         assertThat(history.readSegment(0, 7, new Budget(bytes)))
-                .isEqualTo(new Run(A, 0, 2, List.of(entry(A, 2)), List.of(new DormantTombstone(1, 1)), 0));
+                .isEqualTo(
+                        new Run(A, 0, 2, List.of(entry(A, 2)), List.of(new DormantTombstone(1, 1)), 0).withHorizon(6));
     }
 
     private static List<Long> upTo(long last, long... timestamps) {
@@ -128,7 +129,7 @@ class DeltaBuilderTest {
         overwritten.remove(entry(B, 3));
         DeltaBuilder deltaBuilder = of(history(A, 1, 2), overwritten);
         assertThat(deltaBuilder.writesAfter(digest(Map.of(A, 0L, B, 0L)), new Budget(1)))
-                .isEqualTo(new Excerpt(Delta.of(run(A, 0, 1, 1)), true));
+                .isEqualTo(new Excerpt(Delta.of(run(A, 0, 1, 1).withHorizon(2)), true));
     }
 
     @Test
@@ -168,6 +169,6 @@ class DeltaBuilderTest {
         DeltaBuilder here = of(history(A, 1, 2), history(B, 3));
         VersionFilter there = of(history(B, 3)).buildFilter(1_000, 1);
         assertThat(here.writesMissingFrom(there, new Budget(1)))
-                .isEqualTo(new Excerpt(Delta.of(run(A, 0, 1, 1)), true));
+                .isEqualTo(new Excerpt(Delta.of(run(A, 0, 1, 1).withHorizon(2)), true));
     }
 }

@@ -137,7 +137,8 @@ class HistoryTest {
     void truncatedSegmentEndsAtItsLastEntry() {
         History history = complete(1, 2, 3);
         int two = WireSize.runHeader(ORIGIN) + WireSize.entry(entry(1)) + WireSize.entry(entry(2));
-        assertThat(history.readSegment(0, 3, new Budget(two))).isEqualTo(run(0, 2, 1, 2));
+        assertThat(history.readSegment(0, 3, new Budget(two)))
+                .isEqualTo(run(0, 2, 1, 2).withHorizon(3));
     }
 
     @Test
@@ -165,7 +166,8 @@ class HistoryTest {
     @Test
     void segmentForAFilterStartsAfterAnEntryThatTheFilterContains() {
         History history = complete(1, 2, 5, 6, 9);
-        assertThat(notIn(filterOf(of(2, 9)), history)).containsExactly(run(0, 1, 1), run(2, 6, 5, 6));
+        assertThat(notIn(filterOf(of(2, 9)), history))
+                .containsExactly(run(0, 1, 1).withHorizon(9), run(2, 6, 5, 6).withHorizon(9));
     }
 
     @Test
@@ -180,6 +182,6 @@ class HistoryTest {
         History history = complete(1, 2, 3);
         List<Run> runs = new ArrayList<>();
         assertThat(history.addMissingFrom(filterOf(of()), new Budget(1), runs)).isFalse();
-        assertThat(runs).containsExactly(run(0, 1, 1));
+        assertThat(runs).containsExactly(run(0, 1, 1).withHorizon(3));
     }
 }
