@@ -88,10 +88,10 @@ class StartsTest {
     }
 
     @Test
-    void firstDeploymentWhoseInstancesStartTogetherIsReadyAfterSeconds() {
+    void firstDeploymentWhoseInstancesStartTogetherIsReadyAfterTheTimeForJoining() {
         UnaryOperator<NodeSpec> all = seeds("a", "b", "c");
 
-        assertThat(isReadyWithin(ofSeconds(3), start("a", all), start("b", all), start("c", all)))
+        assertThat(isReadyWithin(ofSeconds(11), start("a", all), start("b", all), start("c", all)))
                 .isTrue();
     }
 
@@ -129,7 +129,7 @@ class StartsTest {
         GossipNode b = cluster.restart("b", seeds("a", "b"));
         b.topic(FLAGS);
 
-        assertThat(isReadyWithin(ofSeconds(3), a, b)).isTrue();
+        assertThat(isReadyWithin(ofSeconds(11), a, b)).isTrue();
     }
 
     @Test

@@ -40,6 +40,7 @@ class MetersPageTest {
         try (SimulatedCluster cluster =
                 SimulatedCluster.of(1, 1, node -> node.meters(meters).storage(new MemoryStorage(1)))) {
             cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite()));
+            cluster.topics(TopicSpec.of("steps", Codec.utf8(), Codec.utf8()).ordered());
             cluster.node("n1").singleton("job").run(stop -> stop).subscribe();
             cluster.advance(Duration.ofSeconds(1));
             return meters.getMeters().stream()

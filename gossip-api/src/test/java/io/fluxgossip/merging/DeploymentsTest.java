@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,26 +66,30 @@ class DeploymentsTest {
         assertThat(cluster.topics(spec)).allMatch(set -> set.contains("admins", "ann"));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 26, 50})
     void additionOnTheDiskOfAnOfflineNodeSurvivesARemovalThatHasNotSeenIt(int hours) {
         MergingSpec<SetTopic<String, String>> spec = SETS.durable();
-        List<SetTopic<String, String>> sets = cluster.topics(spec);
-        cluster.await(sets.get(3).add("admins", "ann"));
-        cluster.advance(ofMinutes(1));
-        cluster.partition("n4");
-        cluster.await(sets.get(0).remove("admins", "ann"));
-        cluster.await(sets.get(3).add("admins", "ann"));
-        cluster.advance(ofSeconds(5));
-        cluster.crash("n4");
-        cluster.heal();
-        cluster.advance(ofHours(hours));
-        assertThat(sets.get(0).elements("admins")).isEmpty();
+        MemoryStorage own = new MemoryStorage(1);
+        try (SimulatedCluster pair = SimulatedCluster.of(2, 1, node -> node.storage(own))) {
+            List<SetTopic<String, String>> sets = pair.topics(spec);
+            pair.await(sets.get(1).add("admins", "ann"));
+            pair.advance(ofMinutes(1));
+            pair.partition("n2");
+            pair.await(sets.get(0).remove("admins", "ann"));
+            pair.await(sets.get(1).add("admins", "ann"));
+            pair.advance(ofSeconds(5));
+            pair.crash("n2");
+            pair.heal();
+            pair.advance(ofHours(hours));
+            assertThat(sets.get(0).elements("admins")).isEmpty();
 
-        cluster.restart("n4").topic(spec);
-        cluster.advance(ofMinutes(10));
+            pair.restart("n2").topic(spec);
+            pair.advance(ofMinutes(10));
 
-        assertThat(cluster.topics(spec)).allMatch(set -> set.contains("admins", "ann"));
+            assertThat(pair.topics(spec)).allMatch(set -> set.contains("admins", "ann"));
+        }
     }
 
     @ParameterizedTest
@@ -129,20 +134,20 @@ class DeploymentsTest {
     @Test
     void combinedAdditionEndsNoEarlierAndAtMostOneLifetimeLater() {
         MergingSpec<CounterTopic<String>> spec =
-                TopicSpec.counter("usage", Codec.utf8()).expiring(ofHours(1));
+                TopicSpec.counter("usage", Codec.utf8()).expiring(ofMinutes(16));
         CounterTopic<String> reader = cluster.topics(spec).getFirst();
         for (int round = 0; round < 12; round++) {
             cluster.await(cluster.node("n4").topic(spec).add("k", 1L << round));
             replace("n4", spec);
-            cluster.advance(ofMinutes(18));
+            cluster.advance(ofMinutes(4));
 
-            // The additions of this round and the two before are younger than an hour; those six rounds ago two hours
-            // old.
+            // The additions of this round and the two before are within their lifetime; those of six rounds ago
+            // are more than two lifetimes old.
             long sum = Objects.requireNonNull(reader.get("k"));
             assertThat(sum >> Math.max(0, round - 2)).isEqualTo((1L << Math.min(3, round + 1)) - 1);
             assertThat(Long.numberOfTrailingZeros(sum)).isGreaterThan(round - 6);
         }
-        cluster.advance(ofMinutes(42));
+        cluster.advance(ofMinutes(12));
         assertThat(reader.size()).isZero();
     }
 }
