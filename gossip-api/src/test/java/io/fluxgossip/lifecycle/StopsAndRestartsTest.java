@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A stop is quick unless something is at stake, and reports each loss. A start beside running members is never empty. */
+/**
+ * A stop is quick unless something is at stake, and reports each loss. A start beside running members is never empty.
+ */
 class StopsAndRestartsTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("orders", Codec.utf8(), Codec.utf8());

@@ -22,8 +22,8 @@ import org.springframework.core.env.Environment;
 final class UnknownProperties {
 
     /**
-     * Properties, as {@code name=value}, that are not reported: the settings of topics, which {@link TopicOverrides} checks, and the variables that
-     * Kubernetes sets for a Service called fluxgossip.
+     * Properties, as {@code name=value}, that are not reported: the settings of topics, which {@link TopicOverrides}
+     * checks, and the variables that Kubernetes sets for a Service called fluxgossip.
      */
     private static final Pattern OF_OTHERS = Pattern.compile(
             "(?s)fluxgossip\\.(topics[.\\[].*|service\\.(host|port.*)=.*|port[.\\[][0-9]+.*|port=(tcp|udp|sctp)://.*)");

@@ -263,8 +263,8 @@ final class ConvergedStates {
 
         /**
          * Emits a candidate state when the members have confirmed it. The newest state is confirmed instead if the
-         * candidate is outdated, or if this node has withdrawn writes of it, by dating them again after a clock fault or
-         * by purging a later delete. The confirmation then proves nothing about those writes.
+         * candidate is outdated, or if this node has withdrawn writes of it, by dating them again after a clock fault
+         * or by purging a later delete. The confirmation then proves nothing about those writes.
          */
         private Mono<EncodedSnapshot> confirm(EncodedSnapshot candidate, Mono<Void> inquiry) {
             long startMillis = loop.now();

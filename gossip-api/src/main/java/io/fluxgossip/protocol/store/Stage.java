@@ -166,7 +166,9 @@ final class Stage {
         return near.stream().filter(segment -> segment.horizon() <= upTo).toList();
     }
 
-    /** A segment that was read from a later state than is reached does not count. Without it, the rest may reach less. */
+    /**
+     * A segment that was read from a later state than is reached does not count. Without it, the rest may reach less.
+     */
     private static long wholeUpTo(List<Run> sorted, long merged) {
         long whole = Long.MAX_VALUE;
         while (true) {
