@@ -53,6 +53,7 @@ class MetersTest {
                     cluster.start("a", spec -> spec.meters(registry).node(with -> with.storage(new MemoryStorage(1))));
             Topic<String, String> here = a.topic(SPEC.durable());
             Topic<String, String> there = cluster.start("b").topic(SPEC);
+            a.topic(TopicSpec.of("steps", Codec.utf8(), Codec.utf8()).ordered());
             Cluster.awaitMet(a, "b");
             here.put("k", "1").block(Cluster.LIMIT);
             Await.until("the write has arrived", () -> "1".equals(there.get("k")));

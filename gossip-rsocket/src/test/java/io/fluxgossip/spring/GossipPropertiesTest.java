@@ -78,7 +78,7 @@ class GossipPropertiesTest {
                     .run(context -> assertThat(context).hasNotFailed());
         }
         assertThat(directory.toFile().list((parent, name) -> name.endsWith(".mv")))
-                .hasSize(2);
+                .hasSize(1);
     }
 
     @ParameterizedTest

@@ -24,6 +24,7 @@ class TopicsOnDemandTest {
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1).latency(ofMillis(1));
 
+    /** Opens the topic of a tenant on every instance. */
     // docs begin
     record Tenants(GossipNode node, Topic<String, String> names) {
 
