@@ -5,18 +5,22 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.Names;
 import io.fluxgossip.mvstore.JournalDump.Value;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -45,35 +49,43 @@ final class DumpLines {
             Set.of("topic", "key", "keyBase64", "value", "valueBase64", "by", "at", "bytes", TTL, EXPIRES, OWNED);
 
     /**
-     * A line to import.
+     * A line that was read.
      *
      * @param expires the end of the lifetime; null if there is none, or if only {@code ttlMillis} is known
      */
-    record Imported(
+    record Line(
+            String topic,
             Bytes key,
             Bytes value,
             long ttlMillis,
             @Nullable Instant expires,
-            boolean isOwned) {}
+            boolean isOwned) {
+
+        boolean hasExpired(Instant now) {
+            return expires != null && !expires.isAfter(now);
+        }
+
+        /** Returns the lifetime that is left at this time, at least 1 ms; 0 if the value does not expire. */
+        long leftMillis(Instant now) {
+            if (expires == null) {
+                return ttlMillis;
+            }
+            Duration left = io.fluxgossip.model.internal.Durations.bounded(Duration.between(now, expires));
+            return Math.max(1, left.toMillis());
+        }
+    }
 
     /**
-     * A line to restore.
+     * The content of a file.
      *
-     * @param expires replaces the lifetime of the value; null if the line has no such time
+     * @param lines the lines to write, one for each key
+     * @param skipped the number of other lines
+     * @param warnings which lines and fields were skipped, and why
      */
-    record Dumped(Value value, @Nullable Instant expires) {
+    record Content(List<Line> lines, int skipped, List<String> warnings) {
 
-        /** Returns the value with the lifetime that is left at this time; empty if it has expired. */
-        Optional<Value> at(Instant now) {
-            if (expires == null) {
-                return Optional.of(value);
-            }
-            if (expires.isBefore(now.plusMillis(1))) {
-                return Optional.empty();
-            }
-            long leftMillis = io.fluxgossip.model.internal.Durations.bounded(Duration.between(now, expires))
-                    .toMillis();
-            return Optional.of(new Value(value.topic(), value.key(), value.value(), "", 0, leftMillis));
+        boolean isEmpty() {
+            return lines.isEmpty() && skipped == 0;
         }
     }
 
@@ -124,39 +136,65 @@ final class DumpLines {
     }
 
     /**
-     * Reads all values of a dump.
+     * Reads a whole file. The last line of a key counts, and a field that is null counts as absent.
      *
-     * @throws BadArgumentException naming the first line that is wrong, and why
+     * @param only the topic to read, which is also that of lines without one; null to read all topics
+     * @throws BadArgumentException naming the first line that is wrong, and why; or if all lines have other topics
      */
-    static List<Dumped> read(InputStream in) throws IOException {
-        return JsonObjects.read(
-                in, "--dump", line -> new Dumped(value(line), line.hasNonNull(EXPIRES) ? expires(line) : null));
-    }
-
-    /**
-     * Reads the lines of {@code get --json} or of a dump. Those of other topics become empty elements, and a field that
-     * is null counts as absent.
-     *
-     * @param onUnknownField receives the names of the fields that neither command writes
-     */
-    static List<Optional<Imported>> readFor(String topic, InputStream in, Consumer<String> onUnknownField)
-            throws IOException {
-        return JsonObjects.read(in, "get --json or store --dump", line -> {
-            line.removeNulls();
-            if (line.has("topic") && !text(line, "topic").equals(topic)) {
-                return Optional.empty();
+    static Content read(InputStream in, @Nullable String only) throws IOException {
+        Map<List<?>, Line> lastOfEachKey = new LinkedHashMap<>();
+        Set<String> unknownFields = new TreeSet<>();
+        List<String> otherTopics = new ArrayList<>();
+        int count = JsonObjects.read(in, only == null ? "--dump" : "get --json or store --dump", object -> {
+            object.removeNulls();
+            String topic = only != null && !object.has("topic") ? only : text(object, "topic");
+            if (only == null || topic.equals(only)) {
+                Line line = line(topic, object);
+                lastOfEachKey.put(List.of(topic, line.key()), line);
+                unknownFields.addAll(object.propertyNames());
+            } else {
+                otherTopics.add(topic);
             }
-            line.propertyNames().stream().filter(name -> !FIELDS.contains(name)).forEach(onUnknownField);
-            return Optional.of(imported(line));
         });
+        if (lastOfEachKey.isEmpty() && count > 0) {
+            throw new BadArgumentException(
+                    "the input has only lines of other topics than '" + only + "': " + firstOf(otherTopics));
+        }
+        Instant now = Instant.now();
+        List<Line> unowned =
+                lastOfEachKey.values().stream().filter(line -> !line.isOwned()).toList();
+        List<Line> current =
+                unowned.stream().filter(line -> !line.hasExpired(now)).toList();
+
+        List<String> warnings = new ArrayList<>();
+        unknownFields.removeAll(FIELDS);
+        if (!unknownFields.isEmpty()) {
+            warnings.add("ignoring unknown fields " + firstOf(unknownFields) + "; a lifetime is ttlMillis or expires");
+        }
+        warnOfSkipped(warnings, otherTopics.size(), "of other topics: " + firstOf(otherTopics));
+        warnOfSkipped(warnings, count - otherTopics.size() - lastOfEachKey.size(), "whose key is on a later line too");
+        warnOfSkipped(warnings, lastOfEachKey.size() - unowned.size(), "that belong to a member");
+        warnOfSkipped(warnings, unowned.size() - current.size(), "that have expired");
+        return new Content(current, count - current.size(), warnings);
     }
 
-    private static Imported imported(JsonNode line) {
-        if (line.has("value") && !line.get("value").isString()) {
-            boolean mayBeMerged =
-                    line.get("value").isIntegralNumber() || line.get("value").isArray();
-            throw new IllegalArgumentException("'value' must be a text. Write JSON as a string, as in "
-                    + JSON_VALUE_EXAMPLE + (mayBeMerged ? "; counters, sets and siblings cannot be imported" : ""));
+    private static void warnOfSkipped(List<String> warnings, int count, String which) {
+        if (count > 0) {
+            warnings.add("skipping " + count + " values " + which);
+        }
+    }
+
+    private static List<String> firstOf(Collection<String> names) {
+        return names.stream().distinct().limit(10).map(Names::onOneLine).toList();
+    }
+
+    private static Line line(String topic, JsonNode line) {
+        JsonNode given = line.path("value");
+        if (line.has("value") && !given.isString()) {
+            boolean mayBeMerged = given.isIntegralNumber() || given.isArray();
+            throw new IllegalArgumentException("'value' must be a text. Write numbers and JSON as a string, as in "
+                    + JSON_VALUE_EXAMPLE
+                    + (mayBeMerged ? "; only a dump restores counters, sets and siblings" : ""));
         }
         Bytes key = bytes(line, "key");
         Bytes value = bytes(line, "value");
@@ -164,13 +202,8 @@ final class DumpLines {
             throw new IllegalArgumentException("key and value have more than " + Limits.MAX_ENTRY_BYTES + " bytes");
         }
         Instant expires = line.has(EXPIRES) ? expires(line) : null;
-        return new Imported(
-                key, value, ttlMillis(line), expires, line.path(OWNED).asBoolean(false));
-    }
-
-    private static Value value(JsonNode line) {
-        String topic = TopicConfig.of(text(line, "topic")).name();
-        return new Value(topic, bytes(line, "key"), bytes(line, "value"), "", 0, ttlMillis(line));
+        boolean isOwned = line.path(OWNED).asBoolean(false);
+        return new Line(TopicConfig.of(topic).name(), key, value, ttlMillis(line), expires, isOwned);
     }
 
     /** A time without an offset is refused, since it could be that of any zone. */
@@ -193,21 +226,26 @@ final class DumpLines {
         }
     }
 
+    /** Accepts a whole number too, such as the ID of a row. Other numbers would not keep their digits. */
     private static String text(JsonNode line, String name) {
         JsonNode text = line.path(name);
         if (text.isMissingNode()) {
-            throw new IllegalArgumentException("'" + name + "' is missing");
+            throw new IllegalArgumentException("'" + name + "' is missing or null");
         }
-        if (text.isNull() || text.isContainer()) {
-            throw new IllegalArgumentException("'" + name + "' must be a text, was " + text);
+        if (!text.isString() && !text.isIntegralNumber()) {
+            throw new IllegalArgumentException("'" + name + "' must be a text in quotes");
         }
         return text.asString();
     }
 
     private static Bytes bytes(JsonNode line, String name) {
-        return line.has(name) || !line.has(name + "Base64")
-                ? Bytes.utf8(text(line, name))
-                : Bytes.wrap(Base64.getDecoder().decode(text(line, name + "Base64")));
+        String encoded = name + "Base64";
+        if (line.has(name) && line.has(encoded)) {
+            throw new IllegalArgumentException("'" + name + "' and '" + encoded + "' exclude each other");
+        }
+        return line.has(encoded)
+                ? Bytes.wrap(Base64.getDecoder().decode(text(line, encoded)))
+                : Bytes.utf8(text(line, name));
     }
 
     /** 0 if the value has no lifetime. */
@@ -216,7 +254,7 @@ final class DumpLines {
         if (millis.isMissingNode()) {
             return 0;
         }
-        long number = millis.isNull() ? -1 : millis.asLong(-1);
+        long number = millis.asLong(-1);
         if (number < 0) {
             throw new IllegalArgumentException("'" + TTL + "' must be a number of milliseconds, was " + millis);
         }

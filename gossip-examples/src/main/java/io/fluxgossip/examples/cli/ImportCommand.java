@@ -2,7 +2,8 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
-import io.fluxgossip.examples.cli.DumpLines.Imported;
+import io.fluxgossip.examples.cli.DumpLines.Content;
+import io.fluxgossip.examples.cli.DumpLines.Line;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.internal.Names;
 import java.time.Duration;
@@ -10,9 +11,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Flux;
@@ -34,40 +32,22 @@ final class ImportCommand extends TopicCommand {
             description = "File with a JSON object for each value, or an array of them; - is standard input.")
     private String file = "";
 
-    private List<Imported> lines = List.of();
-    private final Set<String> unknownFields = new TreeSet<>();
+    private Content content = new Content(List.of(), 0, List.of());
 
     @Override
     void checkArguments() {
         super.checkArguments();
-        List<Optional<Imported>> all =
-                new InputFile(file).read(in -> DumpLines.readFor(topic(), in, unknownFields::add));
-        lines = all.stream().flatMap(Optional::stream).toList();
-        if (lines.isEmpty() && !all.isEmpty()) {
-            throw new IllegalArgumentException(file + " has only lines of other topics than '" + topic() + "'");
-        }
+        content = new InputFile(file).read(in -> DumpLines.read(in, topic()));
     }
 
     @Override
     int run(ObservedCluster observed, Output out) {
         Topic<Bytes, Bytes> topic = observed.writable(topic());
-        if (lines.isEmpty()) {
+        if (content.isEmpty()) {
             observed.warn("the input has no values; the command that wrote it may have failed");
         }
-        if (!unknownFields.isEmpty()) {
-            observed.warn("ignoring unknown fields "
-                    + unknownFields.stream().limit(10).map(Names::onOneLine).toList()
-                    + "; a lifetime is ttlMillis or expires");
-        }
-        Instant now = Instant.now();
-        List<Imported> current = lines.stream()
-                .filter(line -> !line.isOwned()
-                        && (line.expires() == null || line.expires().isAfter(now)))
-                .toList();
-        if (current.size() < lines.size()) {
-            observed.warn(
-                    "skipping " + (lines.size() - current.size()) + " values that have expired or belong to a member");
-        }
+        content.warnings().forEach(observed::warn);
+        List<Line> current = content.lines();
         if (current.stream().anyMatch(line -> line.expires() == null && line.ttlMillis() == 0)) {
             observed.warnOfLifetime(topic(), "values without one in the file never end");
         }
@@ -90,24 +70,21 @@ final class ImportCommand extends TopicCommand {
         ObjectNode result = Output.row()
                 .put("topic", topic())
                 .put("imported", current.size())
-                .put("skipped", lines.size() - current.size());
+                .put("skipped", content.skipped());
         out.line(result.put("result", current.size() + " values are imported"), "result");
         return 0;
     }
 
     /** A member reports a value beyond its {@code maxEntryBytes} like a full topic, and does not name the key. */
-    private static String describeLargest(List<Imported> batch) {
-        Imported largest = Collections.max(
+    private static String describeLargest(List<Line> batch) {
+        Line largest = Collections.max(
                 batch, Comparator.comparingInt(line -> line.value().size()));
         return "the largest, '" + Names.onOneLine(largest.key().toString()) + "', has "
                 + largest.value().size() + " bytes";
     }
 
-    private static Put lifetimeOf(Imported line) {
-        if (line.expires() != null) {
-            Duration left = Duration.between(Instant.now(), line.expires());
-            return Put.expiring(Collections.max(List.of(left, Duration.ofMillis(1))));
-        }
-        return line.ttlMillis() == 0 ? Put.plain() : Put.expiring(Duration.ofMillis(line.ttlMillis()));
+    private static Put lifetimeOf(Line line) {
+        long leftMillis = line.leftMillis(Instant.now());
+        return leftMillis == 0 ? Put.plain() : Put.expiring(Duration.ofMillis(leftMillis));
     }
 }

@@ -3,13 +3,12 @@ package io.fluxgossip.examples.cli;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.DateTimeException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalInt;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,18 +23,19 @@ final class JsonObjects {
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
     private JsonObjects() {}
 
     /**
-     * Converts all objects.
+     * Passes all objects to a reader, and returns their number.
      *
      * @param writer the commands that write such files, for the message of an error
      * @throws BadArgumentException naming the line on which the first wrong object begins, and why it is wrong
      */
-    static <T> List<T> read(InputStream in, String writer, Function<ObjectNode, T> converter) throws IOException {
-        List<T> values = new ArrayList<>();
+    static int read(InputStream in, String writer, Consumer<ObjectNode> reader) throws IOException {
+        int count = 0;
         try (JsonParser parser = JSON.createParser(in)) {
             OptionalInt objectLine = OptionalInt.empty();
             boolean isAfterBareObject = false;
@@ -46,7 +46,8 @@ final class JsonObjects {
                                 OptionalInt.of(parser.currentTokenLocation().getLineNr());
                         isAfterBareObject =
                                 parser.streamReadContext().getParent().inRoot();
-                        values.add(converter.apply(JSON.readValue(parser, ObjectNode.class)));
+                        reader.accept(JSON.readValue(parser, ObjectNode.class));
+                        count++;
                         objectLine = OptionalInt.empty();
                     } else if (token.isScalarValue() || (token == JsonToken.START_ARRAY && isAfterBareObject)) {
                         throw new IllegalArgumentException("it is no JSON object");
@@ -61,6 +62,6 @@ final class JsonObjects {
                                 + writer + ": " + cause);
             }
         }
-        return values;
+        return count;
     }
 }

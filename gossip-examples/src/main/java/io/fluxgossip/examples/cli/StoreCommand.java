@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -98,24 +96,19 @@ final class StoreCommand implements Callable<Integer> {
 
     private void restore(PrintWriter out) throws IOException {
         String node = BadArgumentException.check(() -> MvStorage.nodeOf(file));
-        Map<List<?>, DumpLines.Dumped> lastOfEachKey = new LinkedHashMap<>();
-        DumpLines.read(System.in)
-                .forEach(line -> lastOfEachKey.put(
-                        List.of(line.value().topic(), line.value().key()), line));
-        if (lastOfEachKey.isEmpty()) {
+        DumpLines.Content content = DumpLines.read(System.in, null);
+        if (content.isEmpty()) {
             throw new BadArgumentException(
                     "standard input has no values, so nothing was restored; the command that wrote it may have failed");
         }
-        Collection<DumpLines.Dumped> lines = lastOfEachKey.values();
         Instant now = Instant.now();
-        List<Value> current =
-                lines.stream().flatMap(line -> line.at(now).stream()).toList();
+        List<Value> current = content.lines().stream()
+                .map(line -> new Value(line.topic(), line.key(), line.value(), "", 0, line.leftMillis(now)))
+                .toList();
         new JournalDump(cluster, node, current).write(file);
 
         out.println(current.size() + " keys are in " + file);
-        if (current.size() < lines.size()) {
-            warn("skipping " + (lines.size() - current.size()) + " values that have expired");
-        }
+        content.warnings().forEach(this::warn);
         String ofEnvironment = System.getenv().getOrDefault("GOSSIP_CLUSTER", "");
         if (!ofEnvironment.isEmpty() && !ofEnvironment.equals(cluster)) {
             warn("the file is for cluster '" + cluster + "' (--cluster), but GOSSIP_CLUSTER is '" + ofEnvironment

@@ -256,8 +256,10 @@ class ObserverCommandsTest {
                                         "{'key':'plain','value':''}")
                                 .replace('\'', '"'));
 
-        assertFails(run("import flags " + file), 0, "skipping 2 values");
+        Result result = run("import flags " + file + " --json");
 
+        assertThat(result.out()).contains("\"imported\":2,\"skipped\":3");
+        assertThat(result.err()).contains("1 values of other topics: [other]", "belong to a member", "have expired");
         assertThat(flags().keys()).containsExactlyInAnyOrder("kept", "timed", "plain");
         assertThat(flags().get("timed")).containsExactly(-1, 0);
         assertThat(Objects.requireNonNull(flags().entry("timed")).ttlMillis()).isEqualTo(600_000);
