@@ -10,9 +10,6 @@ const RIGHT = 614;
 /** Seen on light and on dark ground. */
 const COLOURS = ['#3b82c4', '#c9702b', '#3a9a6d', '#a968c4'];
 
-/** Where the formula says that all but one in so many have it, the picture ends. */
-const REST = 1e-4;
-
 /** Stands for a time that is null because a run has ended before the last node had the update. */
 const NOT_REACHED = 'not reached';
 
@@ -27,17 +24,22 @@ function step(last) {
   return [1, 2, 5, 10].map(one => one * power).find(one => one >= rough);
 }
 
+/** Cuts a curve at a time, which may lie between two of its points. */
+function until(curve, last) {
+  const within = curve.filter(point => point.t <= last);
+  const [from, to] = [within.at(-1), curve[within.length]];
+  return !to ? within
+    : [...within, { t: last, coverage: from.coverage + (to.coverage - from.coverage) * (last - from.t) / (to.t - from.t) }];
+}
+
 /**
  * The text of an SVG: of each result the median of its runs with a band that holds 90 of 100, and the formula dashed.
+ * The time axis ends with the slowest measurement.
  *
  * @param results up to four, each with a label and what `simulate --json` prints
  */
 export function drawing(results) {
-  const ends = results.flatMap(({ result }) => [
-    result.curve.at(-1).t,
-    result.model.find(point => point.coverage > 1 - REST)?.t ?? result.model.at(-1).t,
-  ]);
-  const last = Math.max(1, ...ends);
+  const last = Math.max(1, ...results.map(({ result }) => result.curve.at(-1).t));
   const x = millis => (LEFT + (RIGHT - LEFT) * Math.min(1, millis / last)).toFixed(1);
   const y = share => (BOTTOM - (BOTTOM - TOP) * share).toFixed(1);
   const line = points => points.map(([millis, share]) => `${x(millis)},${y(share)}`).join(' ');
@@ -60,7 +62,7 @@ export function drawing(results) {
     const colour = COLOURS[place];
     const low = result.bands.map(band => [band.t, band.p5]);
     const high = result.bands.map(band => [band.t, band.p95]).reverse();
-    const model = result.model.filter(point => point.t <= last).map(point => [point.t, point.coverage]);
+    const model = until(result.model, last).map(point => [point.t, point.coverage]);
     parts.push(
       `<polygon points="${line([...low, ...high])}" fill="${colour}" fill-opacity=".2"/>`,
       `<polyline points="${line(result.bands.map(band => [band.t, band.p50]))}" fill="none" stroke="${colour}" stroke-width="2.5"/>`,

@@ -34,6 +34,17 @@ class SimulatorViewTest extends BrowserTest {
     }
 
     @Test
+    void timeAxisEndsWithTheMeasurementAndCutsTheFormula() {
+        page.navigate(server.url() + "/#simulator?mode=sync&runs=5");
+        page.waitForSelector("#figures th:text('mode sync')");
+
+        assertThat(page.getAttribute("#curve polyline:not([stroke-dasharray])", "points"))
+                .endsWith(" 614.0,12.0");
+        assertThat(page.getAttribute("#curve polyline[stroke-dasharray]", "points"))
+                .contains(" 614.0,");
+    }
+
+    @Test
     void informalInputsAreNormalizedAndFourResultsShareChart() {
         page.click("nav a[href='#simulator']");
         page.selectOption("#experiment select[name=mode]", "async");
