@@ -23,6 +23,8 @@ const up = view => view.nodes.filter(node => node.isUp);
 const haveAll = (nodes, value) => nodes.every(node => node.text === value);
 const isSettled = ({ uses: { converged } }) => converged.isEmitted && converged.lacking.length === 0;
 const agreed = ({ uses: { converged } }) => short(textOf(converged.held));
+const keyOf = ({ uses: { converged } }) => short(converged.key);
+const isColour = ({ uses: { converged } }) => converged.topic === 'flags' && converged.key === 'colour';
 
 /** Ends what earlier steps or the user have left: constant writes, cuts and pauses. */
 async function begin() {
@@ -41,7 +43,10 @@ async function writeBlue() {
 
 const CONVERGED = 'flags.converged(Ack.holders()).subscribe(\n  state -> show(state.get("colour")));';
 
-/** A step without a topic applies to the key that was last written, since it only ends a disturbance. */
+/**
+ * A step without a topic applies to the key that was last written, since it only ends a disturbance. Results stay in the
+ * list, so they are in the past tense. That of a step that `disturbs` is shown beside the state only while it is true.
+ */
 const STEPS = [
   {
     title: 'Write on one node',
@@ -66,7 +71,7 @@ const STEPS = [
       await new Promise(resolve => setTimeout(resolve, 1000 * MEASURED));
     },
     isDone: ({ uses }) => uses.rooms.hasAllUsers,
-    tell: ({ uses }) => `the view on ${uses.rooms.node} follows the writes of all nodes`,
+    tell: ({ uses }) => `the view on ${uses.rooms.node} followed the writes of all nodes`,
   },
   {
     title: 'Switch the mode',
@@ -91,6 +96,7 @@ const STEPS = [
     hint: 'it shows only what all members hold',
     button: 'Pause a node, write pink',
     topic: 'flags',
+    disturbs: true,
     code: CONVERGED,
     async act(view) {
       await begin();
@@ -100,7 +106,7 @@ const STEPS = [
       await put(up(view)[0].name, 'pink');
     },
     isDone: view => haveAll(up(view).slice(0, -1), 'pink') && view.uses.converged.awaited.includes(up(view).at(-1).name),
-    tell: ({ uses: { converged } }) => `converged() stays ${short(textOf(converged.value))}, and waits for ${list(converged.awaited)}`,
+    tell: ({ uses: { converged } }) => `converged() stayed ${short(textOf(converged.value))}, and waited for ${list(converged.awaited)}`,
   },
   {
     title: 'Resume the node',
@@ -109,13 +115,14 @@ const STEPS = [
     code: CONVERGED,
     act: begin,
     isDone: isSettled,
-    tell: view => `all hold ${agreed(view)}, and converged() has emitted it`,
+    tell: view => `all held ${keyOf(view)} = ${agreed(view)}, and converged() emitted it`,
   },
   {
     title: 'Cut the network',
     hint: 'both sides go on writing',
     button: 'Cut, write green and orange',
     topic: 'flags',
+    disturbs: true,
     code: 'left.put("colour", "green").subscribe();\nright.put("colour", "orange").subscribe();',
     async act(view) {
       await begin();
@@ -134,7 +141,8 @@ const STEPS = [
     code: CONVERGED,
     act: begin,
     isDone: isSettled,
-    tell: (view, took) => `all agree after ${duration(took)}: the later write, ${agreed(view)}, wins`,
+    tell: (view, took) => `all agreed after ${duration(took)}: `
+      + (isColour(view) ? `the later write, ${agreed(view)}, won` : `${keyOf(view)} = ${agreed(view)}`),
   },
 ];
 
@@ -170,7 +178,8 @@ function show() {
 /** Updates the guide for a new frame. */
 export function follow(view) {
   newest = view;
-  showResult(current, results[STEPS.indexOf(current)], view);
+  const isOver = current.disturbs && (obstacleOf(view) || !current.isDone(view));
+  showResult(current, isOver ? '' : results[STEPS.indexOf(current)], view);
   waiting?.();
 }
 

@@ -26,7 +26,7 @@ class GuideInBrowserTest extends BrowserTest {
         }
 
         assertThat(page.textContent("#steps"))
-                .contains("converged() stays blue, and waits for node-5", "all hold pink", "orange, wins")
+                .contains("converged() stayed blue, and waited for node-5", "all held colour = pink", "orange, won")
                 .doesNotContain("not yet", "–");
     }
 
@@ -49,6 +49,26 @@ class GuideInBrowserTest extends BrowserTest {
 
     private void assertColours(String... colours) {
         assertThat(flags()).extracting(topic -> topic.get("colour")).containsExactly(colours);
+    }
+
+    @Test
+    void captionsFollowTheStateAfterAWaitAndAnotherWrite() {
+        page.evaluate("() => sessionStorage.setItem(`guide ${location.pathname}`, JSON.stringify([1, 2, 3]))");
+        page.reload();
+        page.waitForSelector("#picture .node");
+        advanceGuide(4);
+        awaitText("outcome", "stayed blue");
+
+        page.setDefaultTimeout(60_000); // The paused node is regarded as failed after about 20 s.
+        awaitText("converged", "pink");
+
+        assertThat(page.textContent("#outcome")).isEmpty();
+        advanceGuide(5);
+        advanceGuide(6);
+        write("node-1", "flags", "shape", "round");
+        awaitText("held-by", "shape");
+        advanceGuide(7);
+        assertThat(page.textContent("#outcome")).endsWith("shape = round");
     }
 
     @Test
