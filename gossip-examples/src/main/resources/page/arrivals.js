@@ -11,7 +11,8 @@ let drawn = '';
 /** The simulation for the cluster as it is: its inputs, its connection while it runs, and then its curve. */
 let expected = {};
 
-export function show(frame, topic) {
+export function show(frame, { topic: { name: topic }, hasRemote }) {
+  place.parentElement.hidden = hasRemote;
   if (!place.checkVisibility()) {
     return;
   }

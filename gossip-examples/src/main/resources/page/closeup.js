@@ -5,6 +5,9 @@ const PACE = 1000;
 const panel = document.getElementById('closeup');
 const topics = document.getElementById('topic');
 
+/** The content of each list, as JSON. */
+const filled = new Map();
+
 let shown;
 
 /** Shows this node, or none if it is shown already. */
@@ -26,7 +29,7 @@ async function refresh() {
     const response = await fetch(`nodes/${encodeURIComponent(name)}?topic=${encodeURIComponent(topics.value)}`);
     const closeup = response.ok ? await response.json() : {};
     if (name === shown) {
-      panel.querySelector('h4').textContent = response.ok ? name : `${name} does not run here, or is gone`;
+      panel.querySelector('h4').textContent = response.ok ? name : `${name} does not run in this process`;
       document.getElementById('missing').textContent = closeup.missing ?? '';
       fill('members', closeup.members);
       fill('entries', closeup.entries);
@@ -38,7 +41,13 @@ async function refresh() {
   }
 }
 
+/** Leaves an unchanged list alone, so that a selection in it stays. */
 function fill(id, values = {}) {
+  const state = JSON.stringify(values);
+  if (filled.get(id) === state) {
+    return;
+  }
+  filled.set(id, state);
   document.getElementById(id).replaceChildren(...Object.entries(values).flatMap(([name, value]) => {
     const term = document.createElement('dt');
     term.textContent = name;

@@ -44,7 +44,7 @@ function show(frame) {
     followTimeline(view);
   }
   followGuide(view);
-  showArrivals(frame, topics.value);
+  showArrivals(frame, view);
   showTopics(frame, view);
   followActions(frame);
   followRace(frame);
@@ -54,10 +54,11 @@ function showSummary(frame, view, slower) {
   write(document.getElementById('agreement'), view.summary);
   write(document.getElementById('took'), view.fate.large);
   write(document.getElementById('took-what'), view.fate.small);
-  write(document.getElementById('wave'), view.fate.text + (slower > 1.5 && view.write ? `, shown ${Math.round(slower)} times slower.` : ''));
+  write(document.getElementById('wave'), view.fate.text + (slower > 1.5 && view.write && !view.hasRemote ? `, shown ${Math.round(slower)} times slower.` : ''));
   write(document.getElementById('cut'), `Network cut${view.oneWay ? ' one way' : ''}: ${view.sides.map(side => side.length).join(' | ')}`);
+  document.getElementById('legend').hidden = view.hasRemote; // Connections to other processes are not drawn.
   document.getElementById('cut').hidden = view.sides.length === 0;
-  write(document.getElementById('health'), frame.open || !frame.network ? '' : frame.nodes.filter(node => Object.keys(node.prints).length > 0)
+  write(document.getElementById('health'), frame.open || !frame.network ? '' : frame.nodes.filter(node => node.isLocal)
     .map(node => `${node.name} is ${node.state}${node.reasons.map(reason => `: ${reason}`).join('')}`).join(' '));
 }
 

@@ -1,4 +1,5 @@
 // Fills the tables of topics and nodes, and the figures at the top of the page.
+import { list } from './text.js';
 import { statesOf } from './view.js';
 
 const body = document.querySelector('#topics tbody');
@@ -14,12 +15,11 @@ let last;
 export function show(frame, view) {
   body.replaceChildren(...frame.topics.map(topic => {
     const nodes = frame.nodes.filter(node => node.prints[topic.name] !== undefined);
-    const most = Math.max(0, ...statesOf(nodes, topic.name).values());
     return row([
       topic.name,
       topic.mode ?? '',
       Math.max(0, ...nodes.map(node => node.keys[topic.name] ?? 0)).toLocaleString('en'),
-      `${most} of ${nodes.length}`,
+      agreementOf(topic, frame, view),
       millis(topic.p50),
       millis(topic.p99),
       millis(topic.window),
@@ -32,10 +32,20 @@ export function show(frame, view) {
     line.dataset.node = node.name;
     return line;
   }));
-  const up = view.nodes.filter(node => node.isUp);
-  document.getElementById('agreeing').textContent = `${up.filter(node => node.letter === 'A').length} of ${up.length}`;
+  document.getElementById('agreeing').textContent = agreementOf(view.topic, frame, view);
   document.getElementById('travel').textContent = view.topic.mode ?? '–';
-  showTraffic(frame.traffic);
+  const senders = view.hasRemote ? list(frame.nodes.filter(node => node.isLocal).map(node => node.name)) : '';
+  document.getElementById('senders').textContent = `sent by ${senders || 'all nodes'}`;
+  showTraffic(frame.traffic, senders || 'all nodes together');
+}
+
+/** How many nodes hold the same. The fingerprints of members in other processes are unknown, so the node counts them. */
+function agreementOf({ name, agreement }, { nodes }, { hasRemote }) {
+  if (hasRemote || !name) {
+    return agreement ? `${agreement.holding} of ${agreement.members}` : '–';
+  }
+  const counts = [...statesOf(nodes, name).values()];
+  return `${Math.max(0, ...counts)} of ${counts.reduce((one, other) => one + other, 0)}`;
 }
 
 function millis(value) {
@@ -53,7 +63,7 @@ function row(texts) {
 }
 
 /** Shows the rates of messages and bytes. Recordings contain no traffic. */
-function showTraffic(now) {
+function showTraffic(now, senders) {
   if (!now) {
     traffic.textContent = '';
     rate.textContent = '–';
@@ -69,7 +79,7 @@ function showTraffic(now) {
     const messages = ((now.messages - last.messages) / seconds).toFixed(0);
     const kilobytes = ((now.bytes - last.bytes) / seconds / 1000).toFixed(1);
     rate.textContent = `${kilobytes} kB/s`;
-    traffic.textContent = `All nodes together send ${messages} messages and ${kilobytes} kB a second.`;
+    traffic.textContent = `Sent by ${senders}: ${messages} messages and ${kilobytes} kB a second.`;
     last = { ...now, time };
   }
 }

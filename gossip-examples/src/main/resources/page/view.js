@@ -7,23 +7,29 @@ export function viewOf(frame, name) {
   const writes = frame.writes.filter(one => one.topic === name && (!topic.key || one.key === topic.key));
   const write = writes.findLast(one => isShown(one, frame.nodes));
   const { sides = [], oneWay = false, paused = [] } = frame.network ?? {};
+  // Writes cannot be timed from or to a member in another process.
+  const hasRemote = frame.nodes.some(node => !node.isLocal && node.state !== 'gone' && node.prints[name] === undefined);
   const nodes = frame.nodes.map(node => {
     const print = node.prints[name];
     return {
       name: node.name,
+      holds: node.holds?.[name],
       isUp: print !== undefined || node.holds?.[name] !== undefined,
       state: paused.includes(node.name) ? 'paused' : node.state,
       mode: node.modes?.[name],
       letter: states.get(print) ?? '',
       side: Math.max(0, sides.findIndex(side => side.includes(node.name))),
-      arrival: write?.arrivals[node.name],
+      arrival: hasRemote ? undefined : write?.arrivals[node.name],
       isWriter: write?.writer === node.name,
       ...held(node, name, states.get(print), frame.nodes[0]),
     };
   });
-  const view = { topic, nodes, write, uses: frame.uses && { ...frame.uses, converged: convergedOf(frame) }, oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
+  const view = { topic, nodes, hasRemote, write, uses: frame.uses && { ...frame.uses, converged: convergedOf(frame) }, oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
   const fates = new Map(writes.map(one => [one.number, fateOf(one, view)]));
-  return { ...view, fates, fate: fates.get(write?.number) ?? (writes.length > 0 ? UNTIMED : NO_WRITE), summary: summaryOf(view, frame.open) };
+  const isWritten = writes.length > 0 || frame.nodes.some(node => node.keys?.[name] > 0);
+  const untimed = !isWritten ? NO_WRITE : hasRemote && topic.key ? receiptsOf(view) : UNTIMED;
+  const fate = hasRemote ? { ...untimed, text: fates.get(write?.number)?.text ?? untimed.text } : fates.get(write?.number) ?? untimed;
+  return { ...view, fates, fate, summary: summaryOf(view, frame.open) };
 }
 
 /** Whether the picture has the value of a write. Writes and values are read one after the other, so they can differ. */
@@ -83,7 +89,7 @@ function held(node, topic, letter, first) {
     return holds ? { text: 'has it', value: first.values[topic] } : { text: 'does not have it' };
   }
   if (letter === undefined) {
-    return { text: node.state === 'gone' ? 'stopped' : 'unknown' };
+    return { text: node.state === 'gone' ? 'stopped' : node.isLocal ? 'no topic' : 'unknown' };
   }
   if (!node.values) {
     return { text: `state ${letter}`, value: node.prints[topic] };
@@ -105,31 +111,43 @@ export function groupsOf(nodes) {
 const NO_WRITE = { large: '–', small: 'nothing was written yet', text: 'Nothing was written yet.', isEverywhere: false };
 const UNTIMED = { ...NO_WRITE, small: 'the last write was not timed', text: '' };
 
+/** Counts the nodes that are known to have the last write, where members in other processes report it. */
+function receiptsOf({ topic, nodes }) {
+  const holding = nodes.filter(node => node.isUp && node.holds !== false);
+  return { ...UNTIMED, large: `${holding.length} of ${nodes.length}`, small: `nodes have the last write of ${short(topic.key)}` };
+}
+
 /** Describes the progress of a write, as a short figure and as a sentence. */
-function fateOf(write, { nodes, sides, write: last }) {
+function fateOf(write, { topic, nodes, hasRemote, sides, write: last }) {
   const arrivals = Object.values(write.arrivals);
   const took = duration(Math.max(0, ...arrivals));
   const expected = write.expected ?? Object.keys(write.arrivals);
   const missing = nodes.filter(node => expected.includes(node.name) && write.arrivals[node.name] === undefined);
   const what = `${short(write.key)}${write.value === undefined ? '' : write.value === null ? ' removed' : ` = ${short(write.value)}`}`;
+  if (hasRemote) {
+    return { ...UNTIMED, text: `${what}, written by ${write.writer}` };
+  }
   if (missing.length === 0) {
     return {
       large: took,
-      small: `until all ${expected.length} nodes had the last write`,
+      small: `until all ${expected.length} nodes had the last write of ${short(write.key)}`,
       text: `${what}, written by ${write.writer}: on all ${expected.length} nodes after ${took}`,
       isEverywhere: true,
     };
   }
   const side = nodes.find(node => node.name === write.writer)?.side;
-  const isCutOff = write === last && sides.length > 0 && missing.every(node => node.side !== side);
-  const reason = write !== last ? 'a later write has replaced it'
-    : isCutOff ? `${missing.length} ${missing.length === 1 ? 'is' : 'are'} cut off`
+  const isCurrent = write === last || topic.merges || nodes.some(node => node.isUp && node.value === write.value);
+  const isCutOff = isCurrent && sides.length > 0 && missing.every(node => node.side !== side);
+  // A recording does not say whether a topic merges its writes.
+  const later = { true: 'it counts together with later writes', false: 'a later write has replaced it' }[topic.merges] ?? 'a later write has followed';
+  const reason = isCutOff ? `${missing.length} ${missing.length === 1 ? 'is' : 'are'} cut off`
+    : write !== last ? later
       : missing.every(node => node.state === 'gone') ? 'the others have stopped'
         : 'the others do not have it yet';
   const share = `${arrivals.length} of ${expected.length}`;
   return {
     large: share,
-    small: `nodes have the last write; ${reason}`,
+    small: `nodes have the last write of ${short(write.key)}; ${reason}`,
     text: `${what}, written by ${write.writer}: on ${share} nodes after ${took}; `
       + (isCutOff ? `${list(missing.map(node => node.name))} cannot be reached` : reason),
     isEverywhere: false,
@@ -138,18 +156,23 @@ function fateOf(write, { nodes, sides, write: last }) {
 
 /** Everything that the picture shows, as text. */
 function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
-  const stopped = nodes.filter(node => node.state === 'gone').map(node => node.name);
   const running = nodes.filter(node => node.state !== 'gone');
   if (running.length === 0) {
     return canStart ? NO_NODE : 'No node is up.';
   }
-  const groups = groupsOf(running);
+  if (!topic.name) {
+    return `${running[0].name} is ${running[0].state}, and has no topic.`;
+  }
+  const known = running.filter(node => node.isUp && node.holds !== false);
+  const groups = groupsOf(known.map(node => node.holds ? { ...node, text: nodes[0].text } : node));
   const key = short(topic.key ?? topic.name);
   const parts = groups.map(({ text, members }) => `${short(text)} on ${list(members.map(node => node.name))}`);
-  const states = running.length === 1 ? `${key} is ${parts[0]}.`
-    : groups.length === 1 ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
-      : `${key} has ${groups.length} states: ${parts.join('; ')}.`;
-  const values = stopped.length === 0 ? states : `${states} Stopped: ${list(stopped)}.`;
+  const states = groups.length > 1 ? `${key} has ${groups.length} states: ${parts.join('; ')}.`
+    : known.length > 1 && known.length === running.length ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
+      : parts.map(part => `${key} is ${part}.`).join('');
+  const named = (label, some) => some.length === 0 ? '' : ` ${label}: ${list(some.map(node => node.name))}.`;
+  const values = states + named('Without the last write', running.filter(node => node.holds === false))
+    + named('Unknown', running.filter(node => !node.isUp)) + named('Stopped', nodes.filter(node => node.state === 'gone'));
   if (sides.length === 0) {
     return values;
   }
@@ -157,6 +180,6 @@ function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
   const cut = oneWay ? `The network is cut one way: what ${names[0]} send does not reach ${names.slice(1).join(' or ')}.`
     : sides.length > 2 ? `The network is cut into ${sides.length} sides: ${names.join(' | ')}.`
       : `The network is cut: ${names.join(' cannot reach ')}.`;
-  const reason = groups.length > 1 ? ' Each side keeps its own value until the network is whole again.' : '';
+  const reason = groups.length > 1 && !oneWay ? ' Each side keeps its own value until the network is whole again.' : '';
   return `${cut} ${values}${reason}`;
 }

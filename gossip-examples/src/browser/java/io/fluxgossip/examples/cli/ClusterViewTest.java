@@ -299,22 +299,58 @@ class ClusterViewTest extends BrowserTest {
         Watch watch = new Watch(
                 List.of(new Watched("flags", node -> node.topic(Demo.FLAGS))), ObservedNetwork.unknown(), meters);
         watch.add(fleet.first());
-        watch.show("flags", "colour");
         try (PageServer alone = PageServer.readOnly(new Address("127.0.0.1", 0), watch)) {
             page.navigate(alone.url() + "/#simulator");
             page.waitForSelector("#health:text('node-1 is up')");
+            awaitText("agreeing", "5 of 5");
             flags().get(0).put("colour", "green").block(LIMIT);
             awaitInNodes("green", 1);
-            awaitInNodes("has it", 4);
+            flags().get(1).put("size", "42").block(LIMIT);
+            awaitText("agreement", "All 5 nodes have the same size: 42.");
+            awaitText("agreeing", "5 of 5");
+            assertThat(page.innerText(".tiles"))
+                    .contains("nodes have the last write of size", "sent by node-1")
+                    .doesNotContain("1 of", "all 1 nodes");
             fleet.network().pause("node-5");
             flags().get(0).put("colour", "red").block(LIMIT);
-            awaitInNodes("has it", 3);
+            awaitText("agreement", "colour is red on node-1, node-2, node-3 and node-4. Unknown: node-5.");
+            assertThat(page.textContent("#took")).isEqualTo("4 of 5");
             fleet.network().resume("node-5");
             awaitInNodes("has it", 4);
             assertThat(page.isVisible("#write")).isFalse();
             assertThat(page.isVisible("nav a[href='#simulator']")).isFalse();
             page.navigate("about:blank");
         }
+    }
+
+    @Test
+    void nodeWithoutATopicIsUpAndHasDetails() {
+        Watch watch = new Watch(List.of(), ObservedNetwork.unknown(), fleet.meters());
+        watch.add(fleet.first());
+        try (PageServer alone = PageServer.readOnly(new Address("127.0.0.1", 0), watch)) {
+            page.navigate(alone.url());
+            page.click("#picture [data-node=node-1]");
+            awaitText("members", "node-5");
+            assertThat(page.textContent("#closeup h4")).isEqualTo("node-1");
+            assertThat(page.textContent("#health")).isEqualTo("node-1 is up");
+            assertThat(page.textContent("#agreement")).isEqualTo("node-1 is up, and has no topic.");
+            page.navigate("about:blank");
+        }
+    }
+
+    @Test
+    void additionsOnBothSidesOfACutAreNotCalledReplaced() {
+        click("network", "cut");
+        page.waitForSelector("#cut:text('2 | 3')");
+        write("node-1", "visits", "home", "3");
+        write("node-5", "visits", "home", "4");
+        awaitText("log", "node-1 and node-2 cannot be reached");
+        assertThat(page.textContent("#log")).contains("node-3, node-4 and node-5 cannot be reached");
+
+        click("network", "heal");
+
+        awaitInNodes("7", 5);
+        assertThat(page.textContent("#log")).doesNotContain("replaced");
     }
 
     @Test

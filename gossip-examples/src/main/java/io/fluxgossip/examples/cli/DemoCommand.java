@@ -118,6 +118,7 @@ final class DemoCommand implements Callable<Integer> {
         Watch watch =
                 new Watch(TOPICS.stream().map(TextSpec::watched).toList(), new FleetNetwork(fleet), fleet.meters());
         watch.show(Demo.FLAGS.name(), ThreeUses.COLOUR);
+        watch.show(Demo.TELEMETRY.name(), "node-1.heap"); // Its last write changes faster than it spreads.
         fleet.up().forEach(watch::add);
         return watch;
     }

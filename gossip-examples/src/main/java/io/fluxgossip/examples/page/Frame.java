@@ -1,5 +1,6 @@
 package io.fluxgossip.examples.page;
 
+import io.fluxgossip.Agreement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,7 @@ public record Frame(
     /**
      * A node.
      *
+     * @param isLocal whether it runs in this process
      * @param state its health if it runs in this process, otherwise its state as a member
      * @param prints its fingerprints by topic, which are equal for equal content; empty if unknown
      * @param keys its number of keys, by topic
@@ -32,6 +34,7 @@ public record Frame(
      */
     public record NodeView(
             String name,
+            boolean isLocal,
             String state,
             String address,
             Map<String, String> prints,
@@ -43,7 +46,7 @@ public record Frame(
 
         /** A node that does not run in this process, or not any more. */
         static NodeView ofOther(String name, String state, String address, Map<String, Boolean> holds) {
-            return new NodeView(name, state, address, Map.of(), Map.of(), Map.of(), Map.of(), holds, List.of());
+            return new NodeView(name, false, state, address, Map.of(), Map.of(), Map.of(), Map.of(), holds, List.of());
         }
     }
 
@@ -64,6 +67,8 @@ public record Frame(
      * @param p50 milliseconds after which half of the nodes had a write; 0 if none was followed yet
      * @param p99 the 99th percentile of the same times
      * @param key the key whose values are displayed; null if nothing was written yet
+     * @param merges whether concurrent writes to a key all count, as in counters and sets
+     * @param agreement how many members hold the same; null if all run in this process, or until it is known
      */
     public record TopicView(
             String name,
@@ -72,7 +77,9 @@ public record Frame(
             double stale,
             double p50,
             double p99,
-            @Nullable String key) {}
+            @Nullable String key,
+            boolean merges,
+            @Nullable Agreement agreement) {}
 
     /**
      * A write, and when it reached each node.

@@ -1,22 +1,31 @@
 package io.fluxgossip.examples.page;
 
+import io.fluxgossip.Agreement;
 import io.fluxgossip.Explanation;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 
-/** Tracks which members in other processes hold the last write of each topic. Thread-safe. */
+/** Tracks which members in other processes hold each topic, and its last write. Thread-safe. */
 final class Holders {
+
+    /** Time without a call after which the members are no longer compared, since that costs messages. */
+    private static final Duration IDLE = Duration.ofSeconds(5);
 
     private final Map<String, Write> last = new ConcurrentHashMap<>();
     private final Map<String, Version> asked = new ConcurrentHashMap<>();
     private final Map<String, Disposable.Swap> asking = new ConcurrentHashMap<>();
     private final Map<String, Explanation> known = new ConcurrentHashMap<>();
+    private final Map<String, Flux<Agreement>> agreements = new ConcurrentHashMap<>();
 
     private record Write(ReplicatedTopic topic, Version version) {}
 
@@ -49,6 +58,17 @@ final class Holders {
             }
         });
         return holds;
+    }
+
+    /** Returns the latest agreement, and keeps the comparison of the members running. Null until it has a result. */
+    @Nullable
+    Agreement agreement(ReplicatedTopic topic) {
+        Flux<Agreement> replayed = agreements.computeIfAbsent(
+                topic.name(),
+                name -> topic.agreement().onErrorComplete().replay(1).refCount(1, IDLE));
+        AtomicReference<@Nullable Agreement> latest = new AtomicReference<>();
+        replayed.subscribe(latest::set).dispose();
+        return latest.get();
     }
 
     private static boolean isKnown(Receipt receipt) {

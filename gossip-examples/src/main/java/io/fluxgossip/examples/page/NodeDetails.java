@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The details of one node.
@@ -26,7 +27,7 @@ record NodeDetails(
 
     private static final int MAX_ENTRIES = 100;
 
-    static NodeDetails of(GossipNode node, ReplicatedTopic topic, Readings readings, String missing) {
+    static NodeDetails of(GossipNode node, @Nullable ReplicatedTopic topic, Readings readings, String missing) {
         Map<String, String> members = new TreeMap<>();
         node.currentMembers()
                 .forEach(member ->

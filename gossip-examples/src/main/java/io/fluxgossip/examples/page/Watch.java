@@ -1,6 +1,7 @@
 package io.fluxgossip.examples.page;
 
 import io.fluxgossip.Change;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.Explanation;
@@ -9,6 +10,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.SetTopic;
 import io.fluxgossip.examples.page.Arrivals.Sighting;
 import io.fluxgossip.examples.page.Frame.NodeView;
 import io.fluxgossip.examples.page.Frame.TopicView;
@@ -17,15 +19,16 @@ import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +50,14 @@ public final class Watch {
 
     private final Holders holders = new Holders();
 
-    /** The key whose values are shown, by topic. */
-    private final Map<String, String> shown = new ConcurrentHashMap<>();
+    /** The topics of the node that was added last, by name. */
+    private final Map<String, ReplicatedTopic> openTopics = new ConcurrentHashMap<>();
+
+    /** The key that {@link #show} has chosen, by topic. */
+    private final Map<String, String> chosen = new ConcurrentHashMap<>();
+
+    /** The write with the highest version, by topic. */
+    private final Map<String, Sighting> lastWrites = new ConcurrentHashMap<>();
 
     /**
      * Creates a watch without nodes.
@@ -79,6 +88,7 @@ public final class Watch {
 
     @SuppressWarnings("unchecked") // keys and events of topics that are watched are text
     private void follow(ReplicatedTopic topic, String node) {
+        openTopics.put(topic.name(), topic);
         if (topic instanceof ReadableTopic<?, ?> readable) {
             ((ReadableTopic<String, ?>) readable)
                     .changes()
@@ -111,9 +121,17 @@ public final class Watch {
         arrivals.await(topic, key);
     }
 
-    /** Shows the values of this key. Otherwise those of the first key that is written are shown. */
+    /** Shows the values of this key. Otherwise those of the key that was last written are shown. */
     public void show(String topic, String key) {
-        shown.put(topic, key);
+        chosen.put(topic, key);
+    }
+
+    /** Returns the key whose values are shown, by topic. */
+    private Map<String, String> shownKeys() {
+        Map<String, String> keys = new HashMap<>();
+        lastWrites.forEach((topic, write) -> keys.put(topic, write.key()));
+        keys.putAll(chosen);
+        return keys;
     }
 
     private Set<String> namesUp() {
@@ -139,7 +157,6 @@ public final class Watch {
         @Override
         protected void hookOnNext(Change<String, ?> change) {
             if (change instanceof Change.Put<String, ?> put) {
-                shown.putIfAbsent(topic.name(), put.key());
                 note(put.key(), ShortText.comparable(put.value()), put.version());
             } else if (change instanceof Change.Removed<String, ?> removed) {
                 note(removed.key(), null, removed.version());
@@ -149,8 +166,11 @@ public final class Watch {
         }
 
         private void note(String key, @Nullable String value, Version version) {
-            arrivals.note(new Sighting(node, topic.name(), key, value, version), caughtUp);
-            if (key.equals(shown.get(topic.name()))) {
+            Sighting seen = new Sighting(node, topic.name(), key, value, version);
+            arrivals.note(seen, caughtUp);
+            Sighting last =
+                    lastWrites.merge(topic.name(), seen, BinaryOperator.maxBy(Comparator.comparing(Sighting::version)));
+            if (key.equals(chosen.getOrDefault(topic.name(), last.key()))) {
                 holders.written(topic, version);
             }
         }
@@ -169,7 +189,7 @@ public final class Watch {
 
     /** Emits the current frame. {@code open} says whether the page offers actions. */
     Mono<Frame> look(boolean open) {
-        Map<String, String> keys = Map.copyOf(shown); // Values and captions have to be about the same key.
+        Map<String, String> keys = shownKeys(); // Values and captions have to be about the same key.
         return Flux.fromIterable(nodes.values())
                 .flatMapSequential(node -> view(node, keys))
                 .collectList()
@@ -187,6 +207,7 @@ public final class Watch {
         return node.fingerprints()
                 .map(prints -> new NodeView(
                         node.id().name(),
+                        true,
                         node.currentHealth().state().toString().toLowerCase(Locale.ROOT),
                         node.address().toString(),
                         texts(prints),
@@ -265,6 +286,8 @@ public final class Watch {
     }
 
     private TopicView view(String name, List<NodeView> views, @Nullable String shownKey) {
+        ReplicatedTopic opened = openTopics.get(name);
+        boolean hasOthers = views.stream().anyMatch(node -> !nodes.containsKey(node.name()));
         return new TopicView(
                 name,
                 commonMode(name, views),
@@ -272,7 +295,9 @@ public final class Watch {
                 readings.mean(GossipMeter.DUPLICATES, name),
                 arrivals.percentile(name, 0.5),
                 arrivals.percentile(name, 0.99),
-                shownKey);
+                shownKey,
+                opened instanceof CounterTopic || opened instanceof SetTopic,
+                opened != null && hasOthers ? holders.agreement(opened) : null);
     }
 
     private static @Nullable String commonMode(String topic, List<NodeView> views) {
@@ -287,15 +312,15 @@ public final class Watch {
         return topic.mode().pushes() ? "sync" : "async";
     }
 
-    /** Emits the details of a node in this process. Completes empty if it is not up, or the topic is unknown. */
+    /** Emits the details of a node in this process, without entries for an unknown topic. Empty if it is not up. */
     Mono<NodeDetails> closeup(String name, String topic) {
-        Optional<Watched> named =
-                topics.stream().filter(one -> one.name().equals(topic)).findFirst();
-        return Mono.zip(Mono.justOrEmpty(named), up(name))
-                .flatMap(both -> missing(both.getT1(), name)
+        Mono<Watched> named = Flux.fromIterable(topics)
+                .filter(one -> one.name().equals(topic))
+                .next();
+        return up(name).flatMap(node -> named.flatMap(watched -> missing(watched, name)
                         .defaultIfEmpty("")
-                        .map(missing -> NodeDetails.of(
-                                both.getT2(), both.getT1().on().apply(both.getT2()), readings, missing)));
+                        .map(missing -> NodeDetails.of(node, watched.on().apply(node), readings, missing)))
+                .switchIfEmpty(Mono.fromSupplier(() -> NodeDetails.of(node, null, readings, ""))));
     }
 
     private Mono<GossipNode> up(String name) {
