@@ -64,10 +64,15 @@ class BackupPageTest {
         running.forEach(GossipNode::close);
     }
 
+    /** The commands of the page run on shop-0. */
+    private Path volumeOf(String node) {
+        return folder.resolve(node.equals("shop-0") ? "data" : node);
+    }
+
     private GossipNode start(String name) {
         GossipNode node = RSocketGossip.cluster("shop")
                 .name(name)
-                .storage(MvStorage.in(folder.resolve("data")))
+                .storage(MvStorage.in(volumeOf(name)))
                 .seeds(Seeds.fixed(running.stream().map(GossipNode::address).toArray(Address[]::new)))
                 .startNow(LIMIT);
         running.add(node);
@@ -80,7 +85,7 @@ class BackupPageTest {
     private void loseWithItsVolume(GossipNode node) throws IOException {
         node.leave().block(LIMIT);
         running.remove(node);
-        Files.delete(folder.resolve("data/" + node.id().name() + ".mv"));
+        Files.delete(volumeOf(node.id().name()).resolve(node.id().name() + ".mv"));
     }
 
     @Test
