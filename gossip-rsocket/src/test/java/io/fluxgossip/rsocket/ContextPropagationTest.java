@@ -160,6 +160,7 @@ class ContextPropagationTest {
             arguments.putAll(Map.of(
                     Put.class, Put.heldBy(Ack.holders(), LIMIT),
                     Ack.class, Ack.holders(),
+                    Set.class, Set.of("gone"),
                     Watch.class, Watch.all(),
                     Mode.class, Mode.sync(),
                     Scope.class, Scope.CLUSTER,

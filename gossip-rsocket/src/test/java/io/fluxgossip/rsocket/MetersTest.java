@@ -51,9 +51,8 @@ class MetersTest {
         try (Cluster cluster = new Cluster()) {
             GossipNode a =
                     cluster.start("a", spec -> spec.meters(registry).node(with -> with.storage(new MemoryStorage(1))));
-            Topic<String, String> here = a.topic(SPEC.durable());
-            Topic<String, String> there = cluster.start("b").topic(SPEC);
-            a.topic(TopicSpec.of("steps", Codec.utf8(), Codec.utf8()).ordered());
+            Topic<String, String> here = a.topic(SPEC.ordered().durable());
+            Topic<String, String> there = cluster.start("b").topic(SPEC.ordered());
             Cluster.awaitMet(a, "b");
             here.put("k", "1").block(Cluster.LIMIT);
             Await.until("the write has arrived", () -> "1".equals(there.get("k")));
