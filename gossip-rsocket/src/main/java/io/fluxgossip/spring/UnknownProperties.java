@@ -26,7 +26,7 @@ final class UnknownProperties {
      * checks, and the variables that Kubernetes sets for a Service called fluxgossip.
      */
     private static final Pattern OF_OTHERS = Pattern.compile(
-            "(?s)fluxgossip\\.(topics[.\\[].*|service\\.(host|port.*)=.*|port[.\\[][0-9]+.*|port=(tcp|udp|sctp)://.*)");
+            "(?s)fluxgossip\\.(topics[.\\[].*|service[-.](host|port.*)=.*|port[.\\[][0-9]+.*|port=(tcp|udp|sctp)://.*)");
 
     private UnknownProperties() {}
 

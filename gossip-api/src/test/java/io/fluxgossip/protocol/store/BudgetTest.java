@@ -92,10 +92,11 @@ class BudgetTest {
             Run prefix = i < last
                     ? whole
                     : new Run(
-                            whole.origin(),
-                            whole.after(),
-                            run.upTo(),
-                            whole.entries().subList(0, run.entries().size()));
+                                    whole.origin(),
+                                    whole.after(),
+                                    run.upTo(),
+                                    whole.entries().subList(0, run.entries().size()))
+                            .withHorizon(whole.horizon());
             assertThat(run).isEqualTo(run.upTo() == whole.upTo() ? whole : prefix);
         }
     }
