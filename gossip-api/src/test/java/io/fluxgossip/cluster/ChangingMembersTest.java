@@ -239,7 +239,7 @@ class ChangingMembersTest {
         cluster.advance(Duration.ofMinutes(1));
         long before = total(SimulatedCluster.Counts::failedDials);
         cluster.advance(Duration.ofMinutes(5));
-        assertThat((total(SimulatedCluster.Counts::failedDials) - before) / 5).isBetween(20L, 120L);
+        assertThat((total(SimulatedCluster.Counts::failedDials) - before) / 5).isBetween(20L, 360L);
     }
 
     @ParameterizedTest

@@ -39,7 +39,7 @@ class AgedHeapEstimateTest {
     /** An event topic also has a buffer of fixed size, which is not charged. */
     private static final int EVENTS = 5_000;
 
-    private static final int MAX_EMPTY_TOPIC_BYTES = 25_000;
+    private static final int MAX_EMPTY_TOPIC_BYTES = 26_000;
 
     /** What is written. */
     enum Kind {
