@@ -438,6 +438,8 @@ class ThinLineTest {
         }
         cluster.runUntilConverged();
 
-        assertThat(Collections.max(delays)).isLessThan(4_500);
+        // The longest delay depends on the random choice of partners, so the 99th percentile is compared.
+        Collections.sort(delays);
+        assertThat(delays.get(delays.size() * 99 / 100)).isLessThan(3_500);
     }
 }
