@@ -387,7 +387,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     /** Whether the write may have expired or lost its owner, as this node sees it. */
     final boolean mayHaveEnded(Instance instance, Write write) {
         // "When this node fails, leaves or restarts, the others remove the value by themselves. If it was only
-        // disconnected, its values are back when it reconnects."
+        // disconnected, the values that it still has are back a moment after it reconnects"
         boolean isOwnerGone = write.writer.equals(instance)
                 ? instance.isLeaving
                 : !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
@@ -469,7 +469,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private void forgetDisplacedWrites(Instance member) {
         if (!hasRoom(member)) {
-            // "Its values are back when it reconnects, as far as the others have room."
+            // "the values that it still has are back a moment after it reconnects, as far as the others have room."
             writes.stream()
                     .filter(owned -> owned.isOwned && mayHaveEnded(member, owned))
                     .flatMap(owned -> writes.stream()
