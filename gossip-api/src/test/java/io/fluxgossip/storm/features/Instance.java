@@ -3,6 +3,7 @@ package io.fluxgossip.storm.features;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -69,6 +70,11 @@ final class Instance {
     /** Whether this node has listed the other one as a member from that time until now. */
     boolean hasListed(Instance other, long since) {
         return listedSince.getOrDefault(other.node.id().life(), Long.MAX_VALUE) <= since;
+    }
+
+    boolean suspects(Instance other) {
+        return node.currentMembers().stream()
+                .anyMatch(member -> member.id().equals(other.node.id()) && member.state() == MemberStatus.SUSPECTED);
     }
 
     boolean isHeapFull() {

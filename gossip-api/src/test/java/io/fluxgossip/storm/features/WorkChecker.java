@@ -326,6 +326,8 @@ final class WorkChecker implements Checker {
             long listed = readyCandidates().stream()
                     .filter(other -> !other.isLeaving
                             && (other.equals(instance) || instance.hasListed(other, world.now() - World.TICK)))
+                    // "the smaller side of a partition stops its work as soon as it suspects the others"
+                    .filter(other -> !instance.suspects(other))
                     .count();
             tooFewAt = atLeast > 1 && listed < atLeast ? world.now() : tooFewAt;
             boolean wasSplit = world.wasSplitLately();
