@@ -45,6 +45,7 @@ class ArchitectureTest {
             "processes",
             "released",
             "scale",
+            "steps",
             "views");
 
     private static String[] measuresAnd(String... others) {
@@ -81,6 +82,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule cachesDependOnlyOnLibrariesAndJvm = dependsOnlyOn("caches", "libraries", "jvm");
+
+    @ArchTest
+    static final ArchRule stepsDependOnlyOnLibrariesAndJvm = dependsOnlyOn("steps", "libraries", "jvm");
 
     @ArchTest
     static final ArchRule processesDependOnlyOnLibrariesAndJvm = dependsOnlyOn("processes", "libraries", "jvm");

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Measures three instances with a cache each. The first one changes 1,000 values a second, and the others read. Each
+ * Measures three instances with a cache each. The first one changes values at a fixed rate, and the others read. Each
  * group of figures has a phase of its own, so that loads add neither to the bytes nor to the delay. A phase begins
  * with all keys cached, and its first fifth is not measured.
  */
@@ -51,11 +51,11 @@ public final class CacheTrial {
         RATE
     }
 
-    /** Number of keys, and of the changes of one phase. */
-    public static final int KEYS = 10_000;
+    /** Length of a phase. There are as many keys as it has changes. */
+    public static final int PHASE_SECONDS = 10;
 
+    private static final int TURNS = 3;
     private static final int INSTANCES = 3;
-    private static final long NANOS_PER_CHANGE = 1_000_000;
     private static final int READS_PER_CHANGE = 20;
 
     /** The delay is measured for one in this many changes. A prime number does not keep step with batches. */
@@ -68,6 +68,7 @@ public final class CacheTrial {
 
     private final NearCache writer;
     private final List<NearCache> readers;
+    private final long nanosPerChange;
     private final int keys;
     private final int unmeasured;
 
@@ -80,26 +81,27 @@ public final class CacheTrial {
     /** A change that a reader has not applied yet. */
     private record Probe(NearCache reader, String key, String value, long beginNanos) {}
 
-    private CacheTrial(List<NearCache> instances, int keys) {
-        this.writer = instances.get(0);
+    private CacheTrial(List<NearCache> instances, int rate, int keys) {
+        this.writer = instances.getFirst();
         this.readers = instances.subList(1, instances.size());
+        this.nanosPerChange = 1_000_000_000L / rate;
         this.keys = keys;
         this.unmeasured = keys / 5;
         this.versions = new int[keys];
     }
 
     /** Measures libraries in turn. For each trial, the command {@code cache-trial} runs in a new JVM. */
-    public static Map<CacheLibrary, Turns<Figure>> inTurn(int turns, Jvm jvm, Consumer<String> progress)
-            throws IOException {
-        return Turns.measure(List.of(CacheLibrary.values()), turns, (library, turn) -> {
-            progress.accept("caches: run " + turn + " of " + turns + ", " + library.description());
+    public static Map<CacheLibrary, Turns<Figure>> inTurn(
+            List<CacheLibrary> libraries, int rate, Jvm jvm, Consumer<String> progress) throws IOException {
+        return Turns.measure(libraries, TURNS, (library, turn) -> {
+            progress.accept("caches: run " + turn + " of " + TURNS + ", " + library.description());
             return jvm.figures(
-                    Figure.class, List.of("cache-trial", "--peer=" + library), Duration.ofMinutes(10), progress);
+                    Figure.class, List.of("cache-trial", library.name(), "" + rate), Duration.ofMinutes(10), progress);
         });
     }
 
-    /** Measures a library once, in this JVM. */
-    public static Map<Figure, Double> measure(CacheLibrary library, int keys) throws IOException {
+    /** Measures a library once, in this JVM, at this number of changes per second. */
+    public static Map<Figure, Double> measure(CacheLibrary library, int rate, int keys) throws IOException {
         Map<String, String> database = new ConcurrentHashMap<>();
         List<NearCache> instances = new ArrayList<>();
         int port = Ports.free();
@@ -107,7 +109,7 @@ public final class CacheTrial {
             for (int number = 0; number < INSTANCES; number++) {
                 instances.add(library.start(number, port, database));
             }
-            return new CacheTrial(instances, keys).measure();
+            return new CacheTrial(instances, rate, keys).measure();
         } finally {
             instances.forEach(NearCache::close);
         }
@@ -143,7 +145,7 @@ public final class CacheTrial {
             for (NearCache reader : readers) {
                 while (!readsCurrentValue(reader, key)) {
                     requireInTime(beginNanos);
-                    LockSupport.parkNanos(NANOS_PER_CHANGE);
+                    LockSupport.parkNanos(nanosPerChange);
                 }
             }
         }
@@ -155,11 +157,11 @@ public final class CacheTrial {
         }
     }
 
-    /** Runs one step each millisecond, as many as there are keys. */
+    /** Runs steps at the rate of the changes, as many as there are keys. */
     private void runPhase(IntConsumer step) {
         long beginNanos = System.nanoTime();
         for (int number = 0; number < keys; number++) {
-            LockSupport.parkNanos(beginNanos + number * NANOS_PER_CHANGE - System.nanoTime());
+            LockSupport.parkNanos(beginNanos + number * nanosPerChange - System.nanoTime());
             step.accept(number);
         }
         figures.merge(Figure.RATE, keys * 1e9 / (System.nanoTime() - beginNanos), Math::min);

@@ -33,6 +33,7 @@ import io.fluxgossip.benchmarks.simulator.ModeCosts;
 import io.fluxgossip.benchmarks.simulator.Scenario;
 import io.fluxgossip.benchmarks.simulator.StrategyCosts;
 import io.fluxgossip.benchmarks.simulator.ZoneFailure;
+import io.fluxgossip.benchmarks.steps.StepTrial;
 import io.fluxgossip.benchmarks.tables.CacheTable;
 import io.fluxgossip.benchmarks.tables.ClusterTables;
 import io.fluxgossip.benchmarks.tables.CostTables;
@@ -51,6 +52,7 @@ import io.fluxgossip.benchmarks.tables.ProcessTables;
 import io.fluxgossip.benchmarks.tables.ReleaseTable;
 import io.fluxgossip.benchmarks.tables.ScaleTables;
 import io.fluxgossip.benchmarks.tables.Section;
+import io.fluxgossip.benchmarks.tables.StepTable;
 import io.fluxgossip.benchmarks.tables.ThinLineChart;
 import io.fluxgossip.benchmarks.tables.ViewTables;
 import io.fluxgossip.benchmarks.tables.ZoneTable;
@@ -78,6 +80,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -363,16 +366,44 @@ public final class Main {
     }
 
     @Command(
-            description = "Measure hit rate, delay and bytes of caches at 1,000 evictions a second, against Hazelcast"
-                    + " and Redis, which needs redis-server. Takes 10 minutes.")
-    void caches(@Mixin Output out) throws IOException {
-        out.write(CacheTable.of(CacheTrial.inTurn(/* turns= */ 3, jvm(), out.start())));
+            description = "Measure hit rate, delay and bytes of caches under evictions, against Hazelcast and Redis,"
+                    + " which needs redis-server. Takes 10 minutes.")
+    void caches(
+            @Option(
+                            names = "--rate",
+                            paramLabel = "<n>",
+                            defaultValue = "1000",
+                            description = "Evictions per second, 10 to 10,000 (default: 1000).")
+                    int rate,
+            @Option(
+                            names = "--peer",
+                            paramLabel = "<peer>",
+                            description = "Cache to measure: ${COMPLETION-CANDIDATES}; can be repeated (default: all).")
+                    @Nullable
+                    List<CacheLibrary> peers,
+            @Mixin Output out)
+            throws IOException {
+        out.require(rate >= 10 && rate <= 10_000, "--rate must be 10 to 10,000, was " + rate);
+        List<CacheLibrary> libraries = peers == null ? List.of(CacheLibrary.values()) : peers;
+        out.write(CacheTable.of(CacheTrial.inTurn(libraries, rate, jvm(), out.start())));
     }
 
     @Command(name = "cache-trial", hidden = true, description = "Measure the caches of one library in this JVM.")
-    void cacheTrial(@Option(names = "--peer", required = true, paramLabel = "<peer>") CacheLibrary peer)
-            throws IOException {
-        CacheTrial.measure(peer, CacheTrial.KEYS).forEach(FigureLine::print);
+    void cacheTrial(@Parameters CacheLibrary peer, @Parameters int rate) throws IOException {
+        CacheTrial.measure(peer, rate, rate * CacheTrial.PHASE_SECONDS).forEach(FigureLine::print);
+    }
+
+    @Command(
+            description = "Measure writes of 1, 10 and 1,000 keys and of large values until all readers have them: in a"
+                    + " plain topic, an ordered one, with a cluster key, and with Redis if it is installed. Takes five"
+                    + " minutes.")
+    void steps(@Mixin Output out) throws IOException {
+        out.write(StepTable.of(StepTrial.inTurn(/* turns= */ 3, jvm(), out.start())));
+    }
+
+    @Command(name = "step-trial", hidden = true, description = "Measure the steps of one library in this JVM.")
+    void stepTrial(@Parameters String peer) throws Exception {
+        StepTrial.measure(Library.named(peer), Duration.ofSeconds(1)).forEach(FigureLine::print);
     }
 
     @Command(

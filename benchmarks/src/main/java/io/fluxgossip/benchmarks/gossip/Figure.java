@@ -9,6 +9,7 @@ public enum Figure {
     BYTES("RATE/s: bytes per update and node"),
     MISSING("Missing deliveries, %"),
     START("Cold start, s"),
+    CACHED_START("With an AOT cache, s"),
     IDLE_BYTES("Idle bytes per node and second"),
     IDLE_CPU("Idle CPU, %"),
     CRASH_SUSPECTED("Crash: suspected, s"),

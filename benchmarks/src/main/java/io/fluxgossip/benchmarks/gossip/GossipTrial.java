@@ -9,6 +9,8 @@ import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,7 +30,7 @@ import java.util.stream.Stream;
  * Measures one cluster in which all members write. The last two nodes have a {@link Host} each, so that one can crash
  * and one can pause, and the others share one. Each child process ends when its stdin does, so none outlives the trial.
  */
-public final class GossipTrial {
+public final class GossipTrial implements AutoCloseable {
 
     /** Longest wait until a cluster has formed. Among 64 nodes, Serf repairs a missed join only once a minute. */
     public static final Duration START_TIMEOUT = Duration.ofSeconds(150);
@@ -47,12 +50,17 @@ public final class GossipTrial {
     /** The optimizing compiler would occupy the cores for longer than a trial takes. */
     private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
+    /** Size of the cluster in which the first host trains an AOT cache. It runs the seed and a node that joins. */
+    private static final int TRAINING_NODES = 4;
+
+    /** Number of ports that a cluster of any system may take. */
+    private static final int PORTS_PER_CLUSTER = 150;
+
+    private final String library;
     private final List<Process> hosts = new ArrayList<>();
     private final Observations observations;
     private final int nodes;
     private final int shortening;
-    /** By default, Pekko leaves an unreachable member in the cluster. */
-    private final boolean removesMembers;
 
     private int written;
 
@@ -81,7 +89,7 @@ public final class GossipTrial {
     }
 
     private GossipTrial(String library, int nodes, int shortening) {
-        removesMembers = !library.startsWith("pekko");
+        this.library = library;
         this.nodes = nodes;
         this.shortening = shortening;
         observations = new Observations(nodes);
@@ -133,24 +141,59 @@ public final class GossipTrial {
 
     /** Arguments: library, number of nodes, port of node 0, divisor of the durations. Prints the figures. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        GossipTrial trial = new GossipTrial(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[3]));
+        String library = args[0];
+        int nodes = Integer.parseInt(args[1]);
+        int port = Integer.parseInt(args[2]);
         ProcessHandle.current().parent().ifPresent(parent -> {
             Future<?> _ = parent.onExit().thenRun(() -> System.exit(1));
         });
-        try {
-            if (trial.form(args[0], args[2])) {
-                trial.measureWrites(trial.measureIdle());
-                trial.measureFailures();
+        try (GossipTrial trial = new GossipTrial(library, nodes, Integer.parseInt(args[3]))) {
+            double seconds = trial.form(port, _ -> List.of());
+            FigureLine.print(Figure.START, seconds);
+            if (Double.isInfinite(seconds)) {
+                return;
             }
-        } finally {
-            trial.hosts.forEach(host -> host.destroyForcibly().onExit().join());
+            trial.measureWrites(trial.measureIdle());
+            trial.measureFailures();
+        }
+        if (!library.startsWith("serf")) {
+            FigureLine.print(Figure.CACHED_START, startWithAotCache(library, nodes, port));
         }
     }
 
-    /** Starts the seed, and then the other nodes. Returns whether they have formed a cluster in time. */
-    private boolean form(String library, String port) throws IOException, InterruptedException {
+    /** Trains the cache in a cluster of its own. Each cluster has other ports, since the earlier ones may be in use. */
+    private static double startWithAotCache(String library, int nodes, int port)
+            throws IOException, InterruptedException {
+        Path cache = Files.createTempFile("gossip", ".aot");
+        try (GossipTrial training = new GossipTrial(library, TRAINING_NODES, 1);
+                GossipTrial trial = new GossipTrial(library, nodes, 1)) {
+            training.form(port + PORTS_PER_CLUSTER, host -> host == 0 ? List.of("-XX:AOTCacheOutput=" + cache) : List.of());
+            for (Process host : training.hosts.reversed()) {
+                host.getOutputStream().close();
+                host.waitFor();
+            }
+            return trial.form(port + 2 * PORTS_PER_CLUSTER, _ -> List.of("-XX:AOTMode=on", "-XX:AOTCache=" + cache));
+        } finally {
+            Files.delete(cache);
+        }
+    }
+
+    @Override
+    public void close() {
+        hosts.forEach(host -> host.destroyForcibly().onExit().join());
+    }
+
+    /**
+     * Starts the seed, and then the other nodes.
+     *
+     * @param optionsOfHost returns further options for the JVM with a number
+     * @return the seconds until they have formed a cluster; infinite if that has timed out
+     */
+    private double form(int port, IntFunction<List<String>> optionsOfHost) throws IOException, InterruptedException {
         for (int i = 0; i < 3; i++) {
-            Process host = new Jvm(Host.class).startWith(JVM_OPTIONS, List.of(library, port));
+            List<String> options = new ArrayList<>(JVM_OPTIONS);
+            options.addAll(optionsOfHost.apply(i));
+            Process host = new Jvm(Host.class).startWith(options, List.of(library, "" + port));
             hosts.add(host);
             new Thread(() -> host.inputReader(UTF_8).lines().forEach(observations::read)).start();
         }
@@ -160,10 +203,7 @@ public final class GossipTrial {
             IntStream.range(1, nodes).forEach(node -> send(node, "start " + node));
             hasFormed = awaitMembers(START_TIMEOUT, nodes);
         }
-        FigureLine.print(
-                Figure.START,
-                hasFormed ? (System.nanoTime() - observations.startNanos()) / 1e9 : Double.POSITIVE_INFINITY);
-        return hasFormed;
+        return hasFormed ? (System.nanoTime() - observations.startNanos()) / 1e9 : Double.POSITIVE_INFINITY;
     }
 
     /** The 30 s span one period of Serf's full exchanges and of Flux Gossip's keepalives. */
@@ -240,7 +280,8 @@ public final class GossipTrial {
             printTime(suspected, before, await(MEMBERS_TIMEOUT, () -> observations.suspectAllBut(survivors)));
         }
         boolean isRemoved = awaitMembers(MEMBERS_TIMEOUT, survivors);
-        if (removesMembers) {
+        // By default, Pekko leaves an unreachable member in the cluster.
+        if (!library.startsWith("pekko")) {
             printTime(removed, before, isRemoved);
         }
         return isRemoved;

@@ -7,6 +7,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -35,7 +36,9 @@ final class FeatureCluster implements AutoCloseable {
     private static final com.sun.management.ThreadMXBean THREADS =
             (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(Duration.ofMillis(1));
+    private final MemoryStorage disks = new MemoryStorage(1);
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(3, 1, node -> node.storage(disks)).latency(Duration.ofMillis(1));
     private long sentBytes;
 
     /** A row of the measured topics. Ten orders have the same customer. */

@@ -24,9 +24,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.cache.Cache;
@@ -194,6 +196,7 @@ final class Features {
                         "set-of-records/elements",
                         50,
                         (cluster, size) -> set(cluster, size, Codec.json(Order.class), number -> Order.of(number, 0))),
+                new Feature("contains-in-set-of-sets/elements", 50, Features::containsAmongElementsWithSets),
                 new Feature("counter/keys", ROWS, (cluster, keys) -> {
                     List<CounterTopic<String>> counters =
                             cluster.simulation().topics(TopicSpec.counter("counts", Codec.utf8()));
@@ -228,6 +231,28 @@ final class Features {
         });
     }
 
+    /** An element whose bytes would depend on the order of its set. */
+    record Grant(String user, Set<String> roles) {
+
+        static Grant of(int number) {
+            return new Grant(key(number), Set.of("read", "write"));
+        }
+    }
+
+    /** The lookups of an element that is in the set, and of one that is not. */
+    private static Cost containsAmongElementsWithSets(FeatureCluster cluster, int size) {
+        SetTopic<String, Grant> grants = cluster.simulation()
+                .topics(TopicSpec.set("grants", Codec.utf8(), Codec.json(Grant.class)))
+                .getFirst();
+        cluster.run(Flux.range(0, size)
+                .concatMap(number -> grants.add("set", Grant.of(number)))
+                .then());
+        return cluster.costOfEach(number -> {
+            grants.contains("set", Grant.of(number % size));
+            grants.contains("set", Grant.of(size + number));
+        });
+    }
+
     /** A write by the second node to a key that the first one has written. */
     private static Cost costOfEachWrite(FeatureCluster cluster, int keys, BiFunction<Integer, String, Mono<?>> write) {
         cluster.run(Flux.range(0, keys)
@@ -242,11 +267,16 @@ final class Features {
                         "open-per-topic/topics",
                         10,
                         (cluster, count) -> cluster.costOf(count, () -> open(cluster, count))),
-                new Feature("put/topics", 10, (cluster, count) -> {
-                    List<Topic<String, String>> topics = open(cluster, count);
-                    return cluster.costOfEach(
-                            number -> cluster.run(topics.get(number % count).put("key", key(number))));
+                new Feature("put/topics", 10, (cluster, count) -> costOfEachPut(cluster, open(cluster, count))),
+                new Feature(
+                        "durable-put/topics",
+                        10,
+                        (cluster, count) -> costOfEachPut(cluster, open(cluster, count, TopicSpec::durable))),
+                new Feature("durable-stop-per-topic/topics", 10, (cluster, count) -> {
+                    open(cluster, count, TopicSpec::durable);
+                    return cluster.costOf(count, cluster.nodes().getLast()::close);
                 }),
+                new Feature("durable-start-per-topic/topics", 10, Features::restartFromDisk),
                 new Feature("idle-second/topics", 10, (cluster, count) -> {
                     open(cluster, count);
                     return cluster.costOfEach(number -> cluster.simulation().advance(ofSeconds(1)));
@@ -260,11 +290,36 @@ final class Features {
                 }));
     }
 
-    /** Opens topics with one entry on all nodes, and returns those of the first node. */
+    private static Cost costOfEachPut(FeatureCluster cluster, List<Topic<String, String>> topics) {
+        return cluster.costOfEach(
+                number -> cluster.run(topics.get(number % topics.size()).put("key", key(number))));
+    }
+
+    private static Cost restartFromDisk(FeatureCluster cluster, int count) {
+        open(cluster, count, TopicSpec::durable);
+        cluster.simulation().crash("n3");
+        return cluster.costOf(count, () -> {
+            GossipNode restarted = cluster.simulation().restart("n3");
+            cluster.run(Flux.range(0, count)
+                    .flatMap(number -> restarted.topic(specOf(number).durable()).ready(), count)
+                    .then());
+        });
+    }
+
+    private static TopicSpec<String, String> specOf(int number) {
+        return TopicSpec.of(key(number), Codec.utf8(), Codec.utf8());
+    }
+
     private static List<Topic<String, String>> open(FeatureCluster cluster, int count) {
+        return open(cluster, count, UnaryOperator.identity());
+    }
+
+    /** Opens topics with one entry on all nodes, and returns those of the first node. */
+    private static List<Topic<String, String>> open(
+            FeatureCluster cluster, int count, UnaryOperator<TopicSpec<String, String>> options) {
         List<Topic<String, String>> topics = IntStream.range(0, count)
                 .mapToObj(number -> cluster.simulation()
-                        .topics(TopicSpec.of(key(number), Codec.utf8(), Codec.utf8()))
+                        .topics(options.apply(specOf(number)))
                         .get(0))
                 .toList();
         cluster.run(Flux.fromIterable(topics)

@@ -39,7 +39,7 @@ final class FluxNode implements Node {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final GossipNode node;
-    private final TopicSpec<String, String> spec;
+    private TopicSpec<String, String> spec;
     private ContextView subscriberContext = Context.empty();
 
     FluxNode(int number, int port, Mode mode, Dissemination dissemination, UnaryOperator<NodeSpec> tuning) {
@@ -63,6 +63,13 @@ final class FluxNode implements Node {
         FluxNode inline = new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node);
         inline.subscriberContext = GossipNode.INLINE;
         return inline;
+    }
+
+    /** Starts a node with the default settings, whose topic is ordered. */
+    static FluxNode ordered(int number, int port) {
+        FluxNode ordered = new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node);
+        ordered.spec = ordered.spec.ordered();
+        return ordered;
     }
 
     private FluxNode(
@@ -103,6 +110,18 @@ final class FluxNode implements Node {
     @Override
     public void onConverged(Consumer<Reader> subscriber) {
         node.topic(spec).converged().subscribe(state -> subscriber.accept(state.entries()::get));
+    }
+
+    @Override
+    public Consumer<Map<String, String>> stepWriter() {
+        Topic<String, String> topic = node.topic(spec);
+        return step -> {
+            if (step.size() == 1) {
+                step.forEach((key, value) -> topic.put(key, value).subscribe());
+            } else {
+                topic.putAll(step).subscribe();
+            }
+        };
     }
 
     /** A value of 116 B of JSON. */

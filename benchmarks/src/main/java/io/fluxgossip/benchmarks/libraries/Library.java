@@ -89,8 +89,9 @@ public record Library(
                     "pub/sub with Lettuce, server on the same machine",
                     (number, port) -> new RedisNode(number, port)));
 
-    /** The systems and settings that only the clusters with many writers measure. */
-    private static final List<Library> OF_MANY_WRITERS = List.of(
+    /** The systems and settings that only the clusters with many writers, or the steps, measure. */
+    private static final List<Library> FURTHER = List.of(
+            new Library("flux ordered", "`ordered()`", null, (number, port) -> FluxNode.ordered(number, port)),
             new Library(
                     "flux key",
                     "a cluster key, which encrypts",
@@ -139,7 +140,7 @@ public record Library(
 
     /** Returns the library with this name, or throws an {@link IllegalArgumentException}. */
     public static Library named(String name) {
-        return Stream.of(ALL, OF_MANY_WRITERS, List.of(BASELINE))
+        return Stream.of(ALL, FURTHER, List.of(BASELINE))
                 .flatMap(List::stream)
                 .filter(library -> library.name().equals(name))
                 .findFirst()

@@ -56,6 +56,16 @@ public interface Node {
         throw new UnsupportedOperationException();
     }
 
+    /** Returns the function that writes several keys at once, without waiting for the result. */
+    default Consumer<Map<String, String>> stepWriter() {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Passes on each value that the {@link #stepWriter} of another node writes. */
+    default void onStepValue(Consumer<String> subscriber) throws Exception {
+        state().subscribe(subscriber);
+    }
+
     /** Waits until the node has joined its cluster, for a library that joins in the background. */
     default void awaitReady() {}
 

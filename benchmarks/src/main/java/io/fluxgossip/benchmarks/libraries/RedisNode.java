@@ -7,6 +7,7 @@ import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.api.push.PushMessage;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -84,6 +87,32 @@ final class RedisNode implements Node {
     @Override
     public Reader remoteReader() {
         return connection.sync()::get;
+    }
+
+    /** The notification of a step carries its rows, so that a reader needs no further round trip. */
+    @Override
+    public Consumer<Map<String, String>> stepWriter() {
+        RedisAsyncCommands<String, String> redis = connection.async();
+        return step -> {
+            StringJoiner rows = new StringJoiner(" ");
+            step.forEach((key, value) -> rows.add(key).add(value));
+            var _ = redis.multi();
+            var _ = redis.mset(step);
+            var _ = redis.publish(NAME, rows.toString());
+            var _ = redis.exec();
+        };
+    }
+
+    @Override
+    public void onStepValue(Consumer<String> subscriber) {
+        Map<String, String> replica = new ConcurrentHashMap<>();
+        events(rows -> {
+            String[] words = rows.split(" ", -1);
+            for (int key = 0; key < words.length; key += 2) {
+                replica.put(words[key], words[key + 1]);
+                subscriber.accept(words[key + 1]);
+            }
+        });
     }
 
     /** Returns the client-side cache of this client. Closing it closes the client. */

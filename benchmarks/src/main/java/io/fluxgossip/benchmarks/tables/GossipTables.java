@@ -39,7 +39,7 @@ public final class GossipTables {
         }
         if (value == Double.POSITIVE_INFINITY) {
             return switch (figure) {
-                case START -> "not formed in " + GossipTrial.START_TIMEOUT.toSeconds() + " s";
+                case START, CACHED_START -> "not formed in " + GossipTrial.START_TIMEOUT.toSeconds() + " s";
                 case CRASH_SUSPECTED, CRASH, PAUSE_SUSPECTED, PAUSE ->
                     "over " + GossipTrial.MEMBERS_TIMEOUT.toSeconds();
                 default -> "not delivered to all";

@@ -15,7 +15,7 @@ class CacheTrialTest {
 
     @Test
     void shortTrialHasHitsMissesAndDelays() throws IOException {
-        Map<Figure, Double> figures = CacheTrial.measure(CacheLibrary.FLUX, 500);
+        Map<Figure, Double> figures = CacheTrial.measure(CacheLibrary.FLUX, 1_000, 500);
 
         assertThat(figures.get(Figure.HITS)).isStrictlyBetween(90.0, 100.0);
         assertThat(figures.get(Figure.MILLIS)).isNotNaN().isLessThanOrEqualTo(figures.get(Figure.P99_MILLIS));
