@@ -32,6 +32,9 @@ import tools.jackson.databind.type.MapType;
 /**
  * Makes Jackson write equal sets and maps alike. The order is part of stored keys, so it must not change: elements are
  * sorted by their JSON, comparable keys by their natural order, and other keys by their text.
+ *
+ * <p>Jackson's converting serializers cannot replace these two: they lose the type names that a property asks for, and
+ * write other bytes for empty sets and default types.
  */
 final class SortedJson extends ValueSerializerModifier {
 
