@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,22 +109,23 @@ public final class CheckedJson<T> {
         return encode(valueFormat(), value);
     }
 
-    /** Returns whether a value that was decoded from these bytes has them again, so that they hold nothing else. */
-    public boolean isWrittenAs(T value, Bytes stored) {
-        return Bytes.wrap(valueFormat().write(value)).equals(stored);
+    /** Returns a stored value if it may hold more than was decoded from it. Call it before that object is changed. */
+    public Optional<StoredJson> withUnknown(Bytes stored, T decoded) {
+        return StoredJson.of(valueFormat(), stored.toArray(), decoded);
     }
 
     /** Encodes an updated value with those properties of the stored ones that this version does not know. */
-    public Bytes keepUnknown(List<Bytes> stored, T updated) {
-        return Bytes.wrap(UnknownProperties.keep(
-                valueFormat(), stored.stream().map(Bytes::toArray).toList(), updated));
+    public Bytes keepUnknown(List<StoredJson> stored, T updated) {
+        return Bytes.wrap(UnknownProperties.keep(valueFormat(), stored, updated));
     }
 
     /** Returns whether an update that changes nothing would keep all values of a document, and add none. */
     public boolean hasCurrentForm(Bytes stored) {
         JsonTree trees = format.trees();
         Object before = trees.read(stored.toArray());
-        Object after = trees.read(keepUnknown(List.of(stored), decode(stored)).toArray());
+        T decoded = decode(stored);
+        List<StoredJson> unknown = withUnknown(stored, decoded).stream().toList();
+        Object after = trees.read(keepUnknown(unknown, decoded).toArray());
         return JsonTree.includes(before, after) && JsonTree.includes(after, before);
     }
 

@@ -26,6 +26,7 @@ import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.cfg.SerializerFactoryConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.InvalidTypeIdException;
 import tools.jackson.databind.exc.MismatchedInputException;
@@ -39,6 +40,8 @@ import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.BeanSerializerFactory;
+import tools.jackson.databind.ser.SerializerFactory;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.type.TypeFactory;
 
@@ -106,8 +109,27 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
         }
     }
 
+    /** Writes a class whose type property is also one of its own, as stored values do. Jackson 3.3 would refuse it. */
+    private static final class TypeProperties extends BeanSerializerFactory {
+        private static final long serialVersionUID = 1;
+
+        TypeProperties(SerializerFactoryConfig config) {
+            super(config);
+        }
+
+        @Override
+        public SerializerFactory withConfig(SerializerFactoryConfig config) {
+            return new TypeProperties(config);
+        }
+
+        @Override
+        protected void _verifyNoTypeIdPropertyConflict(
+                SerializationContext context, BeanDescription.Supplier bean, List<BeanPropertyWriter> properties) {}
+    }
+
     private static JsonMapper.Builder builder(Class<?> type) {
         return JsonMapper.builder()
+                .serializerFactory(new TypeProperties(new SerializerFactoryConfig()))
                 .annotationIntrospector(new Annotations())
                 .addModule(new SimpleModule().addKeySerializer(Locale.class, new LocaleKeys()))
                 .typeFactory(TypeFactory.createDefaultInstance().withClassLoader(JsonFormat.loaderFor(type)));

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -100,7 +100,7 @@ final class SortedJson extends ValueSerializerModifier {
                     .thenComparing(element -> textOf(mapper.writerFor(declared), element))
                     .thenComparing(
                             element -> element == null ? "" : element.getClass().getName());
-            List<?> sorted = elements.stream().sorted(order).toList();
+            Set<?> sorted = new LinkedHashSet<>(elements.stream().sorted(order).toList());
             ((CollectionSerializer)
                             new CollectionSerializer(declared, false, names, null).createContextual(context, _property))
                     .serialize(sorted, out, context);

@@ -1,11 +1,10 @@
 package io.fluxgossip.codec;
 
-import io.fluxgossip.codec.JsonTree.Elements;
 import io.fluxgossip.codec.JsonTree.Properties;
+import io.fluxgossip.codec.JsonTree.Written;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,34 +13,29 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 
 /**
  * Carries the properties of a stored value that this version of the application does not know over to the result of an
- * update, by the rule in docs/codecs.md. A <i>part</i> is an object of the application's classes within the value. The
- * <i>known</i> tree is what this version writes after it has read the stored value.
+ * update, by the rule in docs/codecs.md. A <i>part</i> is an object of the application's classes within the value.
+ *
+ * <p>Three facts make an updated part the successor of a known one: it is the same unchanged instance; it is equal and
+ * in the same field, key of a map, or collection; or it has the same class and {@code id}. An equal part in another
+ * place is none, since two accounts may just have swapped their balances.
  */
 final class UnknownProperties {
 
-    private final JsonFormat<?> format;
-    private final JsonTree trees;
-    private final Map<Class<?>, Map<String, String>> namesByClass = new HashMap<>();
+    private final Written known;
+    private final Written updated;
 
-    /** The stored elements that this version has dropped, since it cannot tell them from another one. */
-    private final Set<Properties> dropped = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The known parts that have a successor, and the updated parts that have a predecessor. */
+    private final Set<Properties> paired = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** The known parts that have no successor in their place. */
-    private final List<Properties> removed = new ArrayList<>();
-
-    /** The updated parts that have no predecessor in their place. */
-    private final List<Properties> added = new ArrayList<>();
-
-    private UnknownProperties(JsonFormat<?> format) {
-        this.format = format;
-        this.trees = format.trees();
+    private UnknownProperties(Written known, Written updated) {
+        this.known = known;
+        this.updated = updated;
     }
 
     /**
@@ -49,193 +43,162 @@ final class UnknownProperties {
      *
      * @throws UnfitValueException if it is unclear what becomes of one of them
      */
-    static <T> byte[] keep(JsonFormat<T> format, List<byte[]> stored, T value) {
-        JsonTree trees = format.trees();
-        Object updated = trees.of(format, value);
-        for (byte[] document : stored) {
-            Object known = trees.of(format, CheckedJson.read(format, document));
-            UnknownProperties properties = new UnknownProperties(format);
-            properties.attach(trees.read(document), known);
-            properties.carryOver(known, updated);
+    static <T> byte[] keep(JsonFormat<T> format, List<StoredJson> stored, T value) {
+        byte[] plain = format.write(value);
+        List<Written> predecessors = stored.stream()
+                .map(StoredJson::withUnknownProperties)
+                .filter(known -> JsonTree.allObjectsOf(known.tree()).anyMatch(Properties::hasUnknown))
+                .toList();
+        if (predecessors.isEmpty()) {
+            return plain;
         }
-        byte[] merged = trees.write(updated);
-        Object expected = contentOf(trees.of(format, CheckedJson.read(format, format.write(value))));
-        if (!contentOf(trees.of(format, CheckedJson.read(format, merged))).equals(expected)) {
+        Written updated = format.trees().of(format, value);
+        predecessors.forEach(known -> new UnknownProperties(known, updated).carryOver());
+        byte[] merged = format.trees().write(updated.tree());
+        if (isReadDifferently(format, merged, plain)) {
             // A deserializer of the application reads what its class does not declare, which would undo the update.
-            partsOf(updated).flatMap(UnknownProperties::withInnerParts).forEach(UnknownProperties::requireNoUnknown);
+            JsonTree.allObjectsOf(updated.tree()).forEach(UnknownProperties::requireNone);
         }
         return merged;
     }
 
-    /** Gives each part of the known tree its unknown properties. */
-    private void attach(Object stored, @Nullable Object known) {
-        if (stored instanceof Properties all && known instanceof Properties read) {
-            all.values().forEach((name, value) -> {
-                String property = read.type() == null || read.values().containsKey(name)
-                        ? name
-                        : namesByClass
-                                .computeIfAbsent(read.type(), format::namesOf)
-                                .get(name);
-                if (property == null) {
-                    read.unknown().put(name, value);
-                } else {
-                    attach(value, read.values().get(property));
-                }
-            });
-        } else if (stored instanceof Elements all && known instanceof Elements read) {
-            attachToElements(all.values(), read);
+    /** A value that differs at each read, such as one with a getter for its age, shows nothing. */
+    private static <T> boolean isReadDifferently(JsonFormat<T> format, byte[] merged, byte[] plain) {
+        if (Arrays.equals(format.write(CheckedJson.read(format, merged)), plain)) {
+            return false;
         }
+        Function<byte[], Object> content = document -> JsonTree.contentOf(
+                format.trees().of(format, CheckedJson.read(format, document)).tree());
+        Object expected = content.apply(plain);
+        return !expected.equals(content.apply(merged)) && expected.equals(content.apply(plain));
     }
 
-    /**
-     * A set or a constructor may reorder elements, and drop those that are equal to this version. So each stored
-     * element is read by itself. Where that gives other parts, as for generic classes, only a list's order can be used.
-     */
-    private void attachToElements(List<Object> stored, Elements known) {
-        List<Class<?>> classes =
-                partsOf(known).<Class<?>>map(Properties::type).distinct().toList();
-        Map<Object, List<Properties>> parts = groupBy(partsOf(known).toList(), UnknownProperties::contentOf);
-        Map<Object, List<Properties>> originals = new HashMap<>();
-        for (Object element : stored) {
-            classes.stream()
-                    .flatMap(type -> reread(element, format.forPart(type)))
-                    .filter(candidate -> parts.containsKey(contentOf(candidate)))
-                    .findFirst()
-                    .ifPresent(found -> {
-                        attach(element, found);
-                        originals
-                                .computeIfAbsent(contentOf(found), _ -> new ArrayList<>())
-                                .add((Properties) found);
-                    });
-        }
-        if (originals.size() == parts.size()) {
-            originals.forEach((content, all) -> {
-                List<Properties> read = Objects.requireNonNull(parts.get(content));
-                int count = Math.min(all.size(), read.size());
-                IntStream.range(0, count).forEach(index -> carry(all.get(index), read.get(index)));
-                known.values().addAll(all.subList(count, all.size()));
-                dropped.addAll(all.subList(count, all.size()));
-            });
-            return;
-        }
-        for (int index = 0; index < Math.min(stored.size(), known.values().size()); index++) {
-            attach(stored.get(index), known.values().get(index));
-        }
-        if (stored.size() != known.values().size() || (known.isSet() && stored.size() > 1)) {
-            partsOf(known).flatMap(UnknownProperties::withInnerParts).forEach(UnknownProperties::requireNoUnknown);
-        }
-    }
-
-    private <P> Stream<Object> reread(Object element, JsonFormat<P> part) {
-        try {
-            return Stream.of(trees.of(part, part.read(trees.write(element))));
-        } catch (RuntimeException ofAnotherClass) {
-            return Stream.empty();
-        }
-    }
-
-    private void carryOver(Object known, Object updated) {
-        if (known instanceof Properties before
-                && updated instanceof Properties after
+    private void carryOver() {
+        Map<Object, List<Properties>> knownBySource = new IdentityHashMap<>();
+        known.sources()
+                .forEach((part, source) -> knownBySource
+                        .computeIfAbsent(source, _ -> new ArrayList<>())
+                        .add(part));
+        pairInstances(updated.tree(), knownBySource);
+        if (known.itself() instanceof Properties before
+                && updated.itself() instanceof Properties after
                 && Objects.equals(before.type(), after.type())) {
             carry(before, after);
-        } else {
-            compare(known, updated);
         }
-        // Parts may have moved to another field or collection.
-        List<Properties> gone = List.copyOf(removed);
-        List<Properties> others = List.copyOf(added);
-        removed.clear();
-        added.clear();
-        match(gone, others, null);
-        Set<Object> addedIds = added.stream()
-                .flatMap(UnknownProperties::withInnerParts)
+        compare(known.tree(), updated.tree());
+        pairByIds(unpaired(JsonTree.allObjectsOf(known.tree())), unpaired(JsonTree.allObjectsOf(updated.tree())));
+
+        Set<Object> addedIds = unpaired(JsonTree.allObjectsOf(updated.tree())).stream()
+                .filter(part -> part.type() != null)
                 .map(UnknownProperties::idOf)
                 .collect(Collectors.toSet());
-        removed.stream()
-                .flatMap(UnknownProperties::withInnerParts)
-                .filter(part -> hasId(part) ? addedIds.contains(idOf(part)) : !added.isEmpty())
-                .forEach(UnknownProperties::requireNoUnknown);
+        if (!addedIds.isEmpty()) {
+            requireNoneInReplacedParts(known.tree(), addedIds);
+        }
+    }
+
+    /** Gives the instances that the update has kept unchanged their properties, wherever they are now. */
+    private void pairInstances(Object tree, Map<Object, List<Properties>> knownBySource) {
+        JsonTree.objectsOf(tree).forEach(part -> {
+            List<Properties> same = knownBySource.getOrDefault(updated.sources().get(part), List.of());
+            if (same.size() == 1 && JsonTree.contentOf(same.getFirst()).equals(JsonTree.contentOf(part))) {
+                part.values().putAll(same.getFirst().values());
+                part.unknown().putAll(same.getFirst().unknown());
+                part.twins().addAll(same.getFirst().twins());
+                JsonTree.allObjectsOf(same.getFirst()).forEach(paired::add);
+                paired.add(part);
+            } else {
+                part.values().values().forEach(inner -> pairInstances(inner, knownBySource));
+            }
+        });
     }
 
     /** Copies the unknown properties of a part to its successor, and compares what they contain. */
-    private void carry(Properties known, Properties updated) {
-        updated.unknown().putAll(known.unknown());
-        updated.unknown().keySet().removeAll(updated.values().keySet());
-        updated.values().forEach((name, value) -> compare(known.values().get(name), value));
-        known.values().forEach((name, value) -> {
-            if (!updated.values().containsKey(name)) {
-                compare(value, null);
-            }
-        });
+    private void carry(Properties before, Properties after) {
+        if (!paired.add(after)) {
+            return;
+        }
+        paired.add(before);
+        if (!before.twins().isEmpty() && !JsonTree.contentOf(before).equals(JsonTree.contentOf(after))) {
+            throw refusal(before, "has equal parts in a set that this version cannot tell apart");
+        }
+        after.twins().addAll(before.twins());
+        after.unknown().putAll(before.unknown());
+        after.unknown().keySet().removeAll(after.values().keySet());
+        after.values().forEach((name, value) -> compare(before.values().get(name), value));
     }
 
-    /** Compares what a property holds before and after the update. */
-    private void compare(@Nullable Object known, @Nullable Object updated) {
-        if (known instanceof Properties before
-                && updated instanceof Properties after
-                && (before.type() == null || identityOf(before).equals(identityOf(after)))
-                && unknownNamesOf(before).isEmpty()) {
-            carry(before, after);
-        } else {
-            List<Properties> parts = partsOf(updated).toList();
-            match(
-                    partsOf(known).toList(),
-                    parts,
-                    updated instanceof Elements array && array.values().equals(parts) ? array : null);
+    /** Compares what a field or the key of a map holds before and after the update. */
+    private void compare(@Nullable Object before, Object after) {
+        List<Properties> parts = unpaired(JsonTree.objectsOf(before));
+        List<Properties> successors = unpaired(JsonTree.objectsOf(after));
+        if (before instanceof Properties one
+                && after instanceof Properties other
+                && !parts.isEmpty()
+                && identityOf(one).equals(identityOf(other))
+                && unknownNamesOf(one).isEmpty()) {
+            carry(one, other);
+        } else if (!parts.isEmpty() && !successors.isEmpty()) {
+            pairEqual(parts, successors);
+            pairByIds(unpaired(parts.stream()), unpaired(successors.stream()));
         }
     }
 
-    /**
-     * Finds the successors of parts: first the unchanged ones, and then those with the same class and {@code id}.
-     *
-     * @param array consists of the updated parts, if one does. It gets back what was dropped beside an unchanged part
-     */
-    private void match(List<Properties> known, List<Properties> updated, @Nullable Elements array) {
-        Map<Object, List<Properties>> updatedByContent = groupBy(updated, UnknownProperties::contentOf);
-        List<Properties> changed = new ArrayList<>();
-        groupBy(known, UnknownProperties::contentOf).forEach((content, equal) -> {
-            List<Properties> successors = updatedByContent.getOrDefault(content, new ArrayList<>());
-            int kept = Math.min(equal.size(), successors.size());
-            for (int index = 0; index < kept; index++) {
-                carry(equal.get(index), successors.get(index));
-            }
-            successors.subList(0, kept).clear();
-            List<Properties> surplus = equal.subList(kept, equal.size());
-            if (kept > 0 && array != null && dropped.containsAll(surplus)) {
-                array.values().addAll(surplus);
-                return;
-            }
-            if (kept > 0 && !surplus.isEmpty() && !equal.stream().allMatch(equal.getFirst()::equals)) {
+    private void pairEqual(List<Properties> parts, List<Properties> successors) {
+        Map<Object, List<Properties>> successorsByContent = groupBy(successors, JsonTree::contentOf);
+        groupBy(parts, JsonTree::contentOf).forEach((content, equal) -> {
+            List<Properties> kept = successorsByContent.getOrDefault(content, List.of());
+            if (!kept.isEmpty() && kept.size() < equal.size() && !equal.stream().allMatch(equal.getFirst()::equals)) {
                 // Nothing tells which of the equal parts are left.
-                equal.stream().flatMap(UnknownProperties::withInnerParts).forEach(UnknownProperties::requireNoUnknown);
+                equal.stream().flatMap(JsonTree::allObjectsOf).forEach(UnknownProperties::requireNone);
             }
-            changed.addAll(surplus);
-        });
-        Map<Object, List<Properties>> others = groupBy(
-                updatedByContent.values().stream().flatMap(List::stream).toList(), UnknownProperties::identityOf);
-        groupBy(changed, UnknownProperties::identityOf).forEach((identity, parts) -> {
-            List<Properties> successors = others.getOrDefault(identity, List.of());
-            if (hasId(parts.getFirst()) && parts.size() == 1 && successors.size() == 1) {
-                carry(parts.getFirst(), successors.removeFirst());
-            } else {
-                removed.addAll(parts);
+            for (int index = 0; index < Math.min(equal.size(), kept.size()); index++) {
+                carry(equal.get(index), kept.get(index));
             }
         });
-        others.values().forEach(added::addAll);
     }
 
-    private static void requireNoUnknown(Properties part) {
+    private void pairByIds(List<Properties> parts, List<Properties> successors) {
+        Map<Object, List<Properties>> successorsByIdentity = groupBy(successors, UnknownProperties::identityOf);
+        groupBy(parts, UnknownProperties::identityOf).forEach((identity, same) -> {
+            List<Properties> candidates = successorsByIdentity.getOrDefault(identity, List.of());
+            if (hasId(same.getFirst()) && same.size() == 1 && candidates.size() == 1) {
+                carry(same.getFirst(), candidates.getFirst());
+            }
+        });
+    }
+
+    private List<Properties> unpaired(Stream<Properties> parts) {
+        return parts.filter(part -> !paired.contains(part)).toList();
+    }
+
+    /** A part whose {@code id} no added part has is removed, with all that it contains. Any other may have changed. */
+    private void requireNoneInReplacedParts(Object tree, Set<Object> addedIds) {
+        JsonTree.objectsOf(tree).forEach(part -> {
+            if (paired.contains(part) || !hasId(part) || addedIds.contains(idOf(part))) {
+                if (!paired.contains(part)) {
+                    requireNone(part);
+                }
+                part.values().values().forEach(inner -> requireNoneInReplacedParts(inner, addedIds));
+            }
+        });
+    }
+
+    /** @throws UnfitValueException if the part has unknown properties */
+    static void requireNone(Properties part) {
         List<String> names = unknownNamesOf(part);
         if (!names.isEmpty()) {
-            throw new UnfitValueException(
-                    "the update changes or replaces a "
-                            + Objects.requireNonNull(part.type()).getName()
-                            + " that has the property '" + names.getFirst() + "', which this version does not know."
-                            + " Give that class a unique 'id'. If the field is gone for good, annotate the class with"
-                            + " @JsonIgnoreProperties(\"" + names.getFirst() + "\")",
-                    null);
+            throw refusal(
+                    part,
+                    "has the property '" + names.getFirst() + "', which this version does not know. Give that class a"
+                            + " unique 'id'. If the field is gone for good, annotate the class with"
+                            + " @JsonIgnoreProperties(\"" + names.getFirst() + "\")");
         }
+    }
+
+    private static UnfitValueException refusal(Properties part, String reason) {
+        String type = Objects.requireNonNull(part.type()).getName();
+        return new UnfitValueException("the update changes or may replace a " + type + " that " + reason, null);
     }
 
     /** A property that is null holds nothing that could be lost. */
@@ -246,7 +209,8 @@ final class UnknownProperties {
     }
 
     private static Object idOf(Properties part) {
-        return contentOf(part.values().getOrDefault("id", JsonToken.VALUE_NULL));
+        Object id = part.type() == null ? null : part.values().get("id");
+        return id == null ? JsonToken.VALUE_NULL : JsonTree.contentOf(id);
     }
 
     private static boolean hasId(Properties part) {
@@ -257,39 +221,7 @@ final class UnknownProperties {
         return Arrays.asList(part.type(), idOf(part));
     }
 
-    /** Returns an object that is equal for trees that this version cannot tell apart. */
-    private static Object contentOf(Object tree) {
-        return switch (tree) {
-            case Properties object -> {
-                Map<String, Object> values = new HashMap<>(object.values());
-                values.replaceAll((_, value) -> contentOf(value));
-                yield new Properties(object.type(), values, Map.of());
-            }
-            case Elements array -> {
-                Stream<Object> values = array.values().stream().map(UnknownProperties::contentOf);
-                yield array.isSet() ? values.collect(Collectors.toSet()) : values.toList();
-            }
-            default -> tree;
-        };
-    }
-
-    /** Returns the outermost parts of a tree, also those within arrays and maps. */
-    private static Stream<Properties> partsOf(@Nullable Object tree) {
-        return switch (tree) {
-            case Properties part when part.type() != null -> Stream.of(part);
-            case Properties map -> map.values().values().stream().flatMap(UnknownProperties::partsOf);
-            case Elements array -> array.values().stream().flatMap(UnknownProperties::partsOf);
-            case null, default -> Stream.empty();
-        };
-    }
-
-    private static Stream<Properties> withInnerParts(Properties part) {
-        Stream<Properties> inner = part.values().values().stream().flatMap(UnknownProperties::partsOf);
-        return Stream.concat(Stream.of(part), inner.flatMap(UnknownProperties::withInnerParts));
-    }
-
-    private static Map<Object, List<Properties>> groupBy(List<Properties> parts, Function<Properties, Object> key) {
-        return parts.stream()
-                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toCollection(ArrayList::new)));
+    static Map<Object, List<Properties>> groupBy(List<Properties> parts, Function<Properties, Object> key) {
+        return parts.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }
 }

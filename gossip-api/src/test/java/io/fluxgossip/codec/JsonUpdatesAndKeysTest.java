@@ -16,6 +16,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.LocalDate;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,13 +103,16 @@ class JsonUpdatesAndKeysTest {
     void unchangedPartsKeepTheirPropertiesWhereverTheyMove() {
         String stored = "{'first':{'sku':'a','count':1,'x':1},'list':[{'sku':'b','count':1,'x':2},"
                 + "{'sku':'c','count':1,'x':3}],'map':{'m':{'sku':'m','count':1,'x':4}}}";
-        Cart moved = new Cart(
-                new Item("c", 1),
-                List.of(new Item("d", 1), new Item("a", 1), new Item("b", 1)),
-                null,
-                Map.of("n", new Item("m", 1)));
+        UnaryOperator<Cart> move = cart -> {
+            List<Item> list = Objects.requireNonNull(cart.list());
+            return new Cart(
+                    list.getLast(),
+                    Arrays.asList(new Item("d", 1), cart.first(), list.getFirst()),
+                    null,
+                    Map.of("n", Objects.requireNonNull(cart.map()).values().iterator().next()));
+        };
 
-        assertThat(afterUpdate(stored, Cart.class, _ -> moved))
+        assertThat(afterUpdate(stored, Cart.class, move))
                 .isEqualTo(json(
                         "{'first':{'sku':'c','count':1,'x':3},'list':[{'sku':'d','count':1},{'sku':'a','count':1,'x':1},"
                                 + "{'sku':'b','count':1,'x':2}],'set':null,'map':{'n':{'sku':'m','count':1,'x':4}}}"));
@@ -126,6 +130,49 @@ class JsonUpdatesAndKeysTest {
                 .hasMessageContainingAll("nothing was written", "Item", "'x'", "'id'", "@JsonIgnoreProperties(\"x\")");
         cluster.advance(ofSeconds(2));
         assertThat(texts.get("k")).isEqualTo(json(stored));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'map':{'ann':{'sku':'','count':2,'x':1},'bob':{'sku':'','count':1,'x':2}}}",
+                "{'map':{'eve':{'sku':'','count':1,'x':1}}}",
+                "{'first':{'sku':'','count':2,'x':1}}"
+            })
+    void newPartInheritsNothingFromAnEqualOneInAnotherPlace(String stored) {
+        Cart updated = new Cart(null, null, null, Map.of("ann", new Item("", 1), "bob", new Item("", 2)));
+
+        assertThatThrownBy(() -> afterUpdate(stored, Cart.class, _ -> updated)).hasMessageContaining("'x'");
+    }
+
+    /** Holds an object whose class only the declaration of a field names. */
+    record Box<T>(@Nullable String id, int amount, T content) {}
+
+    /** Has generic elements. */
+    record Shelf(List<Box<Item>> list, Set<Box<Item>> set) {}
+
+    @Test
+    void unchangedPartWithinAChangedElementKeepsItsPropertiesAndThatOfARemovedOneGoes() {
+        String stored = "{'list':[{'amount':1,'content':{'sku':'a','count':1,'x':1}},"
+                + "{'id':'b','amount':1,'content':{'sku':'b','count':1,'x':2}}],'set':[]}";
+
+        assertThat(afterUpdate(
+                        stored,
+                        Shelf.class,
+                        shelf -> new Shelf(
+                                List.of(new Box<>(null, 2, shelf.list().getFirst().content())), Set.of())))
+                .contains(json("[{'id':null,'amount':2,'content':{'sku':'a','count':1,'x':1}}]"));
+    }
+
+    @Test
+    void genericElementsOfASetKeepTheirOwnProperties() {
+        List<String> boxes = IntStream.range(0, 20)
+                .mapToObj(i -> "{'id':null,'amount':1,'content':{'sku':'s','count':" + (20 - i) + ",'x':" + i + "}}")
+                .toList();
+
+        assertThat(afterUpdate(
+                        "{'list':null,'set':" + boxes + "}", Shelf.class, shelf -> new Shelf(List.of(), shelf.set())))
+                .contains(boxes.stream().map(JsonUpdatesAndKeysTest::json).toList());
     }
 
     /** Is identified by its id. */
@@ -184,6 +231,31 @@ class JsonUpdatesAndKeysTest {
         assertThatThrownBy(
                         () -> afterUpdate("{'@type':'Card','id':1,'verified':true}", Payment.class, _ -> new Bank(1)))
                 .hasMessageContaining("'verified'");
+    }
+
+    /** Has elements that cannot be read by themselves. */
+    record Wallet(Set<Box<Payment>> boxes) {}
+
+    @Test
+    void setInAnotherOrderWithoutUnknownPropertiesIsChanged() {
+        List<String> boxes = IntStream.range(0, 20)
+                .mapToObj(i -> "{'id':null,'amount':1,'content':{'@type':'" + (i % 2 == 0 ? "Card" : "Bank") + "','id':"
+                        + i + "}}")
+                .toList();
+        Wallet replaced = new Wallet(Set.of(new Box<>(null, 2, new Card(1))));
+
+        assertThat(afterUpdate("{'boxes':" + boxes + "}", Wallet.class, _ -> replaced))
+                .contains(json("'amount':2"));
+    }
+
+    /** Has its type name as the key of a further object. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+    record Wrapped(int count) {}
+
+    @Test
+    void valueInAWrapperKeepsItsProperties() {
+        assertThat(afterUpdate("{'Wrapped':{'count':1,'x':1}}", Wrapped.class, _ -> new Wrapped(2)))
+                .isEqualTo(json("{'Wrapped':{'count':2,'x':1}}"));
     }
 
     @Test

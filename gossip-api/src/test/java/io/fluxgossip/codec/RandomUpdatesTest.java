@@ -85,7 +85,8 @@ class RandomUpdatesTest {
             }
             Map<String, Old> map = new TreeMap<>();
             update(List.copyOf(part.map.values())).forEach(value -> map.put("k" + map.size(), value));
-            return new Old(part.id, number, update(part.list), new HashSet<>(update(List.copyOf(part.set))), map);
+            Old updated = new Old(part.id, number, update(part.list), new HashSet<>(update(List.copyOf(part.set))), map);
+            return updated.equals(part) && random.nextInt(10) > 0 ? part : updated;
         }
 
         private List<Old> update(List<Old> parts) {
@@ -121,10 +122,12 @@ class RandomUpdatesTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             Trial trial = new Trial(seed, hasMarks);
             Bytes stored = next.encodeValue(trial.create(2));
-            Old updated = trial.update(old.decode(stored));
+            Old decoded = old.decode(stored);
+            List<StoredJson> replaced = old.withUnknown(stored, decoded).stream().toList();
+            Old updated = trial.update(decoded);
             Bytes written;
             try {
-                written = old.keepUnknown(List.of(stored), updated);
+                written = old.keepUnknown(replaced, updated);
             } catch (UnfitValueException refused) {
                 failures++;
                 continue;

@@ -7,6 +7,7 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.codec.MergedCodecs;
+import io.fluxgossip.codec.StoredJson;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
@@ -192,17 +193,19 @@ public final class EntryCodec<K, V> {
         return encode("value", parts.values(), value, key);
     }
 
-    /** Returns whether a stored value may hold more than this version has decoded from it. */
-    public static <T> boolean mayHaveUnknown(Codec<T> codec, Bytes stored, Supplier<T> decoded) {
+    /** Returns a stored value if it is JSON that may hold more than this version has decoded from it; else nothing. */
+    public <T> List<StoredJson> withUnknown(Codec<T> codec, Bytes key, Bytes stored, Supplier<T> decoded) {
         try {
-            return codec instanceof Codecs.Json<T> json && !json.json().isWrittenAs(decoded.get(), stored);
-        } catch (RuntimeException unwritable) {
-            return true;
+            return codec instanceof Codecs.Json<T> json
+                    ? json.json().withUnknown(stored, decoded.get()).stream().toList()
+                    : List.of();
+        } catch (RuntimeException fault) {
+            throw notEncoded("value", codec, key, fault);
         }
     }
 
     /** Encodes the result of an update. JSON keeps the replaced properties that this version does not know. */
-    public <T> Bytes encodeUpdate(Codec<T> codec, Bytes key, List<Bytes> replaced, T value) {
+    public <T> Bytes encodeUpdate(Codec<T> codec, Bytes key, List<StoredJson> replaced, T value) {
         Bytes encoded = encode("value", codec, value, key);
         try {
             return codec instanceof Codecs.Json<T> json && !replaced.isEmpty()
