@@ -114,7 +114,8 @@ public final class StoredJson {
         if (parts.isEmpty() || storedByContent.size() < partsByContent.size()) {
             return false;
         }
-        partsByContent.forEach((content, equal) -> attachToEqual(storedByContent.getOrDefault(content, List.of()), equal));
+        partsByContent.forEach(
+                (content, equal) -> attachToEqual(storedByContent.getOrDefault(content, List.of()), equal));
         return true;
     }
 

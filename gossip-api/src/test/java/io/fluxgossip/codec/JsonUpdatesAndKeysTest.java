@@ -109,7 +109,12 @@ class JsonUpdatesAndKeysTest {
                     list.getLast(),
                     Arrays.asList(new Item("d", 1), cart.first(), list.getFirst()),
                     null,
-                    Map.of("n", Objects.requireNonNull(cart.map()).values().iterator().next()));
+                    Map.of(
+                            "n",
+                            Objects.requireNonNull(cart.map())
+                                    .values()
+                                    .iterator()
+                                    .next()));
         };
 
         assertThat(afterUpdate(stored, Cart.class, move))
@@ -160,7 +165,9 @@ class JsonUpdatesAndKeysTest {
                         stored,
                         Shelf.class,
                         shelf -> new Shelf(
-                                List.of(new Box<>(null, 2, shelf.list().getFirst().content())), Set.of())))
+                                List.of(new Box<>(
+                                        null, 2, shelf.list().getFirst().content())),
+                                Set.of())))
                 .contains(json("[{'id':null,'amount':2,'content':{'sku':'a','count':1,'x':1}}]"));
     }
 

@@ -85,7 +85,8 @@ class RandomUpdatesTest {
             }
             Map<String, Old> map = new TreeMap<>();
             update(List.copyOf(part.map.values())).forEach(value -> map.put("k" + map.size(), value));
-            Old updated = new Old(part.id, number, update(part.list), new HashSet<>(update(List.copyOf(part.set))), map);
+            Old updated =
+                    new Old(part.id, number, update(part.list), new HashSet<>(update(List.copyOf(part.set))), map);
             return updated.equals(part) && random.nextInt(10) > 0 ? part : updated;
         }
 
@@ -123,7 +124,8 @@ class RandomUpdatesTest {
             Trial trial = new Trial(seed, hasMarks);
             Bytes stored = next.encodeValue(trial.create(2));
             Old decoded = old.decode(stored);
-            List<StoredJson> replaced = old.withUnknown(stored, decoded).stream().toList();
+            List<StoredJson> replaced =
+                    old.withUnknown(stored, decoded).stream().toList();
             Old updated = trial.update(decoded);
             Bytes written;
             try {

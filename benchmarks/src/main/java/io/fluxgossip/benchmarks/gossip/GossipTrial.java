@@ -167,7 +167,8 @@ public final class GossipTrial implements AutoCloseable {
         Path cache = Files.createTempFile("gossip", ".aot");
         try (GossipTrial training = new GossipTrial(library, TRAINING_NODES, 1);
                 GossipTrial trial = new GossipTrial(library, nodes, 1)) {
-            training.form(port + PORTS_PER_CLUSTER, host -> host == 0 ? List.of("-XX:AOTCacheOutput=" + cache) : List.of());
+            training.form(
+                    port + PORTS_PER_CLUSTER, host -> host == 0 ? List.of("-XX:AOTCacheOutput=" + cache) : List.of());
             for (Process host : training.hosts.reversed()) {
                 host.getOutputStream().close();
                 host.waitFor();
