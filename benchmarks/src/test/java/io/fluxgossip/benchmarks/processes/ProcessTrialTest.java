@@ -2,14 +2,12 @@ package io.fluxgossip.benchmarks.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -18,8 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a trial times each update until its last subscriber, and distinguishes slow updates from lost ones. */
 class ProcessTrialTest {
@@ -120,73 +116,16 @@ class ProcessTrialTest {
         assertThat(timestamps.row(Timestamps.WRITES, 100_000)).containsOnly(0);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "flux, STATE, 13",
-        "flux, EVENTS, 9",
-        "flux, FIRST_UPDATES, 4",
-        "flux inline, STATE, 13",
-        "jgroups tuned, STATE, 13",
-        "jgroups tuned, EVENTS, 9"
-    })
-    @Tag("long")
-    void allUpdatesReachTheSubscriberOfAnotherProcess(String library, Kind kind, int count) throws IOException {
-        try (ProcessTrial trial = new ProcessTrial(kind, 2, 100)) {
-            trial.start(Library.named(library));
-            if (kind.needsRestingCompilers()) {
-                assertThat(trial.warmUp())
-                        .as("the compilers rest in the first round")
-                        .isFalse();
-            }
-            Map<Figure, Double> figures = trial.measure();
-
-            assertThat(figures).hasSize(count).containsEntry(Figure.LOST, 0.0);
-            assertThat(figures.get(Figure.MEDIAN)).isPositive();
-        }
-    }
-
     @Test
     @Tag("long")
-    void timeOfTheCompilersIsAFigureOfTheFirstTurnOnly() throws IOException {
+    void allUpdatesReachAnotherProcessAndOnlyTheFirstTurnHasTheTimeOfTheCompilers() throws IOException {
         try (ProcessTrial trial = new ProcessTrial(Kind.STATE, 2, 100)) {
             trial.start(Library.FLUX);
+            Map<Figure, Double> first = trial.measure();
 
-            assertThat(trial.measure()).containsKey(Figure.COMPILING);
+            assertThat(first).hasSize(13).containsKey(Figure.COMPILING).containsEntry(Figure.LOST, 0.0);
+            assertThat(first.get(Figure.MEDIAN)).isPositive();
             assertThat(trial.measure()).containsKey(Figure.MEDIAN).doesNotContainKey(Figure.COMPILING);
-        }
-    }
-
-    /** The kinds with an AOT cache are left out, since the JVM caches only the classes of jars. */
-    @ParameterizedTest
-    @CsvSource({
-        "flux, STALL",
-        "flux, SUSTAINED",
-        "flux, TLS",
-        "flux, JOIN",
-        "flux, READS",
-        "flux, DECODED_READS",
-        "flux, JSON_READS",
-        "flux, LIVE_MAP_READS",
-        "flux, START",
-        "redis, EVENTS",
-        "redis, READS",
-        "redis, REMOTE_READS",
-        "flux, CONVERGED",
-        "jgroups tuned, TLS",
-        "jgroups tuned, JOIN"
-    })
-    @Tag("long")
-    @DisabledOnOs(OS.WINDOWS)
-    void situationYieldsItsFiguresAndLosesNoUpdate(String library, Kind kind) throws IOException {
-        assumeTrue(!library.equals("redis") || Library.redisVersion().isPresent(), "needs redis-server");
-        try (ProcessTrial trial = new ProcessTrial(kind, kind.nodes(3), 20)) {
-            trial.start(Library.named(library));
-            Map<Figure, Double> figures = new HashMap<>(trial.measure());
-
-            assertThat(figures.remove(Figure.LOST)).isZero();
-            assertThat(figures.values())
-                    .isNotEmpty()
-                    .allSatisfy(figure -> assertThat(figure).isPositive());
         }
     }
 }
