@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
@@ -37,7 +38,7 @@ class FullVolumeTest {
             TopicSpec.of("keys", Codec.utf8(), Codec.utf8()).durable();
 
     @ParameterizedTest
-    @ValueSource(strings = {"values", "log"})
+    @ValueSource(strings = {"values", "values of a peer", "log", "log and values of a peer"})
     void deletesAreStoredOnAVolumeThatIsFullOf(String filling, @TempDir Path volume) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "unshare",
@@ -58,48 +59,74 @@ class FullVolumeTest {
     public static void main(String[] arguments) throws IOException {
         Path volume = Path.of(arguments[0]);
         RSocketGossip shop = RSocketGossip.cluster("shop").storage(MvStorage.in(volume));
-        if (arguments[1].equals("log")) {
-            revokeBesideAFullLog(shop, volume.resolve("application.log"));
-        } else {
-            freeTheVolumeByDeletes(shop);
+        try (GossipNode node = shop.startNow(LIMIT);
+                GossipNode peer = RSocketGossip.cluster("shop")
+                        .seeds(Seeds.fixed(node.address()))
+                        .startNow(LIMIT)) {
+            Topic<String, String> keys = node.topic(KEYS);
+            keys.putAll(Flux.range(0, 100).map(i -> Map.entry("k" + i, "v"))).block(LIMIT);
+            if (arguments[1].startsWith("log")) {
+                fill(volume);
+            }
+            if (arguments[1].endsWith("peer")) {
+                receiveValues(node, peer, arguments[1].startsWith("log") ? 1_000 : 7_500);
+            }
+            if (arguments[1].startsWith("log")) {
+                revokeBesideAFullLog(keys, volume);
+            } else {
+                freeTheVolumeByDeletes(keys);
+            }
+            node.dispose();
+            peer.dispose();
+            node.onDispose().block(LIMIT);
         }
+        try (GossipNode node = shop.startNow(LIMIT)) {
+            assertThat(node.topic(KEYS).keys()).isNotEmpty().doesNotContain("k0", "k49");
+        }
+    }
+
+    private static void fill(Path volume) {
+        assertThatThrownBy(() -> Files.write(volume.resolve("application.log"), new byte[8 << 20]))
+                .isInstanceOf(IOException.class);
+    }
+
+    private static void receiveValues(GossipNode node, GossipNode peer, int count) {
+        Topic<String, String> keys = peer.topic(TopicSpec.of("keys", Codec.utf8(), Codec.utf8()));
+        keys.ready().block(LIMIT);
+        Flux.range(0, count)
+                .window(50)
+                .concatMap(numbers -> keys.putAll(numbers.map(i -> Map.entry("p" + i, "x".repeat(1_000))))
+                        .then(Mono.delay(Duration.ofMillis(50))))
+                .blockLast(LIMIT);
+        Await.until("the values have arrived", () -> node.topic(KEYS).size() == 100 + count);
     }
 
     private static Mono<Boolean> succeeds(Mono<?> write) {
         return write.thenReturn(true).onErrorReturn(StorageException.class, false);
     }
 
-    private static void freeTheVolumeByDeletes(RSocketGossip shop) {
-        try (GossipNode node = shop.startNow(LIMIT)) {
-            Topic<String, String> keys = node.topic(KEYS);
-            Flux.range(0, 10_000)
-                    .flatMap(i -> succeeds(keys.put("k" + i, "x".repeat(1_000))), 50)
-                    .blockLast(LIMIT);
-            assertThatThrownBy(() -> keys.put("next", "v").block(LIMIT)).isInstanceOf(StorageException.class);
+    private static void freeTheVolumeByDeletes(Topic<String, String> keys) {
+        Flux.range(0, 10_000)
+                .flatMap(i -> succeeds(keys.put("v" + i, "x".repeat(1_000))), 50)
+                .blockLast(LIMIT);
+        assertThatThrownBy(() -> keys.put("next", "v").block(LIMIT)).isInstanceOf(StorageException.class);
 
-            Flux.fromIterable(keys.keys())
-                    .skip(keys.size() / 4)
-                    .flatMap(keys::remove)
-                    .blockLast(LIMIT);
+        Flux.fromIterable(keys.keys())
+                .sort()
+                .skipLast(1_200)
+                .flatMap(keys::remove)
+                .blockLast(LIMIT);
 
-            Await.until(
-                    "a value is accepted",
-                    () -> Boolean.TRUE.equals(succeeds(keys.put("next", "v")).block(LIMIT)));
-        }
+        Await.until(
+                "a value is accepted",
+                () -> Boolean.TRUE.equals(succeeds(keys.put("next", "v")).block(LIMIT)));
     }
 
     /** The log takes all free space again before each delete. */
-    private static void revokeBesideAFullLog(RSocketGossip shop, Path log) throws IOException {
-        try (GossipNode node = shop.startNow(LIMIT)) {
-            Topic<String, String> keys = node.topic(KEYS);
-            keys.putAll(Flux.range(0, 100).map(i -> Map.entry("k" + i, "v"))).block(LIMIT);
-            for (int i = 0; i < 50; i++) {
-                assertThatThrownBy(() -> Files.write(log, new byte[8 << 20])).isInstanceOf(IOException.class);
-                keys.remove("k" + i).block(LIMIT);
-            }
-        }
-        try (GossipNode node = shop.startNow(LIMIT)) {
-            assertThat(node.topic(KEYS).size()).isEqualTo(50);
+    private static void revokeBesideAFullLog(Topic<String, String> keys, Path volume) {
+        for (int i = 0; i < 50; i++) {
+            fill(volume);
+            keys.remove("k" + i).block(LIMIT);
         }
     }
 }

@@ -313,7 +313,10 @@ public final class JournalWriter {
         if (failure == null && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
-        checkRoom();
+        // The batch that completes a copy must have all, since the older generations are deleted after it.
+        if (changeCursor.setDiskFull(!checkRoom() && copyCompletedByBatch() == null)) {
+            writtenFingerprint = null;
+        }
         totalBytes = journalBytes();
         gate.setClosed(needsBackpressure());
         if (phase != Phase.IDLE || !hasPendingWork()) {
@@ -508,7 +511,7 @@ public final class JournalWriter {
      */
     private void advanceRewrite() {
         if (copy instanceof Copy.None && mayDelete && undeletedBefore == null) {
-            policy.onAppended(journalBytes(), loop.now());
+            policy.onAppended(journalBytes(), hasRoom, loop.now());
         } else {
             policy.returnLoan();
         }
@@ -525,6 +528,7 @@ public final class JournalWriter {
                 nextWriteMillis = 0;
                 if (piece.last()) {
                     copy = new Copy.Rewritten(rewriting.generation);
+                    changeCursor.onCopyStored(rewriting.cursor);
                 }
                 writeIfDue();
             });

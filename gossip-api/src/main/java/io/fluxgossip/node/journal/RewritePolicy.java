@@ -17,6 +17,9 @@ final class RewritePolicy {
     private static final int ENTRY_BYTES = 16;
     private static final int ORIGIN_BYTES = 64;
 
+    /** A rewrite that would free less is not worth its own pages on a full disk. */
+    private static final int MIN_FREED_BYTES = 16 << 10;
+
     private final Replica replica;
     private final SharedAllowance allowance;
 
@@ -26,6 +29,9 @@ final class RewritePolicy {
     private long estimatedBytes = 1;
     private long borrowedBytes;
     private long borrowedSinceMillis;
+
+    /** Whether the disk is full, and a rewrite would free some of it. */
+    private boolean isSpaceNeeded;
 
     RewritePolicy(Replica replica, SharedAllowance allowance) {
         this.replica = replica;
@@ -57,22 +63,26 @@ final class RewritePolicy {
     }
 
     /** Borrows what a journal of this size has beyond its limit. */
-    void onAppended(long journalBytes, long nowMillis) {
+    void onAppended(long journalBytes, boolean hasRoom, long nowMillis) {
         if (borrowedBytes == 0) {
             borrowedSinceMillis = nowMillis;
         }
         returnLoan();
-        borrowedBytes = Math.max(0, journalBytes - (long) (REWRITE_RATIO * copyBytes()) - allowance.shareBytes());
+        long excessBytes = journalBytes - (long) (REWRITE_RATIO * copyBytes());
+        isSpaceNeeded = !hasRoom && excessBytes > MIN_FREED_BYTES;
+        borrowedBytes = Math.max(0, excessBytes - allowance.shareBytes());
         allowance.borrow(borrowedBytes);
     }
 
     void returnLoan() {
         allowance.borrow(-borrowedBytes);
         borrowedBytes = 0;
+        isSpaceNeeded = false;
     }
 
     boolean isDue(long nowMillis) {
-        return borrowedBytes > 0 && (allowance.isExceeded() || nowMillis - borrowedSinceMillis >= LOAN_MILLIS);
+        return isSpaceNeeded
+                || (borrowedBytes > 0 && (allowance.isExceeded() || nowMillis - borrowedSinceMillis >= LOAN_MILLIS));
     }
 
     /** Returns whether so much has been appended during a rewrite that writes have to be slowed down. */
