@@ -53,7 +53,7 @@ record JournalChoice(Owner owner, Path own) {
         List<Path> candidates = prefer(current, file -> contentOf(file) == Content.RECORDS);
         if (candidates.size() > 1 && contentOf(candidates.getFirst()) == Content.RECORDS) {
             throw new StorageException("node " + owner.node() + " cannot tell which of " + candidates
-                    + " is its journal. Move all but the right one to another directory");
+                    + " is its journal. Move all but the one that was in use last to another directory");
         }
         if (!candidates.isEmpty() && !candidates.getFirst().equals(own)) {
             rename(candidates.getFirst());
@@ -79,7 +79,7 @@ record JournalChoice(Owner owner, Path own) {
         if (Files.exists(own) && !Recovery.isBeingCreated(own)) {
             Path outdated = StorePath.beside(own, ".outdated-" + Instant.now().toEpochMilli());
             Files.move(own, outdated);
-            LOG.warn("{} is older than {}, and was moved to {}; it can be deleted", own, journal, outdated);
+            LOG.warn("{} was copied to {}, and is set aside as {}", own, journal, outdated);
         }
         for (Path left : List.of(own, copiedMarkOf(own), Recovery.creationMarkOf(own))) {
             Files.deleteIfExists(left);
