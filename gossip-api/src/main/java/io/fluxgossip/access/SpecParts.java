@@ -60,6 +60,7 @@ public record SpecParts<K, V>(
         byName.put("maxBytes", config.limits().maxBytes());
         byName.put("durable", config.fsync());
         byName.put("partial", config.isPartial());
+        byName.put("ordered", config.isOrdered());
         byName.put("failOnUnreadable", failsOnUnreadable);
         byName.put(isOfEvents() ? "keep" : "expiring", merging == null ? lease : merging.ttlMillis());
         byName.put("owned", merging != null && merging.owned());

@@ -13,7 +13,7 @@ public final class WriteConflictException extends GossipException {
     /**
      * Creates the exception.
      *
-     * @param current version of the last write to the key on this node; null if there is none
+     * @param current version of the value of the key on this node; null if there is none
      */
     public WriteConflictException(String topic, @Nullable Version current) {
         super("the key is not as expected in topic '" + topic + "': "
@@ -21,7 +21,7 @@ public final class WriteConflictException extends GossipException {
         this.current = current;
     }
 
-    /** Returns the version of the last write to the key on this node; empty if there is none. */
+    /** Returns the version of the value of the key on this node; empty if there is none. */
     public Optional<Version> current() {
         return Optional.ofNullable(current);
     }

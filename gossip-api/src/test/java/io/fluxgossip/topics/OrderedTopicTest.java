@@ -63,6 +63,53 @@ class OrderedTopicTest {
         return mixtures;
     }
 
+    @Test
+    void optionIsAddedToATopicThatHoldsAPartOfTheLastBatchOfACrashedWriter() {
+        List<Topic<String, String>> plain = cluster.topics(PLAIN);
+        cluster.advance(Duration.ofSeconds(5));
+        cluster.bandwidth("n2", 200_000);
+        plain.get(1).putAll(step(1, KEYS)).block();
+        cluster.advance(Duration.ofSeconds(2));
+        cluster.crash("n2");
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(plain.getFirst().size()).isStrictlyBetween(0, KEYS);
+
+        Topic<String, String> ordered = cluster.add("n3").topic(ORDERED);
+        cluster.await(ordered.ready());
+
+        assertThat(ordered.size()).isEqualTo(plain.getFirst().size());
+    }
+
+    @Test
+    void readerWhoseBudgetBarelyFitsTheTopicSeesWholeSteps() {
+        try (SimulatedCluster small = SimulatedCluster.of(2, 1, node -> node.heapBudget(4 << 20))) {
+            List<Topic<String, String>> copies = small.topics(ORDERED);
+            Set<Integer> mixtures = mixturesOf(copies.get(1));
+            small.bandwidth("n2", 200_000);
+            for (String value : List.of("v1", "v2")) {
+                small.await(copies.getFirst()
+                        .putAll(IntStream.range(0, 22_000)
+                                .boxed()
+                                .collect(Collectors.toMap(key -> "k" + key, _ -> value))));
+                small.runUntil(() -> value.equals(copies.get(1).get("k0")));
+            }
+            small.advance(Duration.ofSeconds(5));
+
+            assertThat(mixtures).containsOnly(1);
+        }
+    }
+
+    @Test
+    void stepWithMoreRemovalsThanTombstonesAndAMergeFunctionAreRefused() {
+        Topic<String, String> topic = cluster.node("n1").topic(ORDERED.maxTombstones(1));
+
+        assertThatThrownBy(() -> topic.write(Map.of(), Set.of("a", "b")).block())
+                .hasMessageContaining("maxTombstones");
+        assertThatThrownBy(() -> ORDERED.merging((one, _) -> one)).hasMessageContaining("ordered and merging");
+        assertThatThrownBy(() -> cluster.node("n1").topic(PLAIN.maxTombstones(1)))
+                .hasMessageContaining("differ in ordered");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void stepsArriveWholeInBothModesAndAcrossASwitch(boolean isSync) {

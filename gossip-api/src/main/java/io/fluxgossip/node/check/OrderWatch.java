@@ -33,11 +33,16 @@ public final class OrderWatch {
     /** Time after which the wait for a step is a reason of health. */
     private static final long LONG_WAIT_MILLIS = 10_000;
 
-    private static final class Watched {
+    private static final class Watched implements LongSupplier {
         /** The holders whose option is known. */
         final Set<NodeId> asked = new HashSet<>();
 
         volatile long waitMillis;
+
+        @Override
+        public long getAsLong() {
+            return waitMillis;
+        }
     }
 
     private final Loop loop;
@@ -69,7 +74,7 @@ public final class OrderWatch {
     public LongSupplier onOpened(String topic) {
         Watched watched = new Watched();
         topics.put(topic, watched);
-        return () -> watched.waitMillis;
+        return watched; // A gauge keeps no object alive, so it must be one that this class holds.
     }
 
     public void onClosed(String topic) {

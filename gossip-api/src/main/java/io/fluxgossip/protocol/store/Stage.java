@@ -52,6 +52,12 @@ final class Stage {
         return bytes;
     }
 
+    /** Returns what the last writes of the keys would take of a heap budget once they are merged. */
+    long mergedBytes(HeapBudget.Account heap) {
+        int count = lastWrites.size();
+        return count == 0 ? 0 : count * heap.estimateHeapBytes((int) (lastWritesBytes / count - OVERHEAD_BYTES));
+    }
+
     boolean isEmpty() {
         return segments.isEmpty();
     }
