@@ -11,10 +11,12 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -153,6 +155,40 @@ class StopsAndRestartsTest {
                     .isOne());
             names.forEach(name -> cluster.await(cluster.node(name).leave()));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 12, 19, 26})
+    void seedsThatRestartAtNewAddressesAreFoundBeforeTheyBeginACluster(int downSeconds) {
+        List<Address> listed = new ArrayList<>(List.of(cluster.node("n1").address()));
+        Seeds seeds = Seeds.lookedUp("seeds", Mono.fromSupplier(() -> List.copyOf(listed)));
+        cluster.add("worker", node -> node.seeds(seeds));
+        cluster.topics(SPEC).getLast().put("tea", "paid").block();
+        cluster.advance(ofSeconds(30));
+        cluster.await(cluster.node("n1").leave().then(cluster.node("n2").leave()));
+        cluster.advance(ofSeconds(downSeconds));
+
+        listed.replaceAll(old -> new Address("n3", old.port()));
+        listed.add(new Address("n4", listed.getFirst().port()));
+        cluster.add("n4", node -> node.seeds(seeds));
+        Topic<String, String> copy =
+                cluster.add("n3", node -> node.seeds(seeds)).topic(SPEC);
+
+        assertThat(cluster.await(copy.ready().then(Mono.fromSupplier(copy::size))))
+                .isOne();
+    }
+
+    @Test
+    void leaveRepeatsTheFailureOfOneWithATimeLimit() {
+        cluster.add("n3");
+        Topic<String, String> orders = cluster.topics(SPEC).getFirst();
+        cluster.advance(ofSeconds(30));
+        cluster.pause("n3", ofSeconds(8));
+        orders.put("tea", "paid").block();
+        GossipNode node = cluster.node("n1");
+
+        assertThatThrownBy(() -> cluster.await(node.leave(ofSeconds(1)))).isInstanceOf(NotHandedOverException.class);
+        assertThatThrownBy(() -> cluster.await(node.leave())).isInstanceOf(NotHandedOverException.class);
     }
 
     @Test

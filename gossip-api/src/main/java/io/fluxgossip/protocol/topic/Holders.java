@@ -3,12 +3,14 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.membership.HashRings;
 import io.fluxgossip.protocol.membership.Peers;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ public final class Holders {
     /** Number of {@link #partners}. */
     private static final int PARTNERS = 4;
 
+    private static final int MAX_DEPARTED = 256;
+
     private final NodeId self;
     private final Peers peers;
     private final boolean isOpenToAll;
@@ -45,6 +49,9 @@ public final class Holders {
     private BitSet holding = new BitSet(0);
     private BitSet lacking = new BitSet(0);
     private BitSet doubted = new BitSet(0);
+
+    /** The names of the latest members that lacked the topic when they departed. */
+    private final Set<String> departedWithout = Collections.newSetFromMap(new RecentMap<>(MAX_DEPARTED));
 
     /** Null if they must be computed again. */
     private @Nullable List<NodeId> partners;
@@ -83,6 +90,20 @@ public final class Holders {
     /** Returns whether a node has said that it does not have the topic open, or may not read it. */
     public boolean lacks(NodeId node) {
         return has(lacking, node);
+    }
+
+    /** Called before {@link #onMembersChanged} forgets what a member has said. */
+    void onDeparted(NodeId member) {
+        if (lacks(member)) {
+            departedWithout.add(member.name());
+        } else {
+            departedWithout.remove(member.name());
+        }
+    }
+
+    /** Returns whether the member with this name lacked the topic when it last departed. */
+    public boolean hasDepartedWithout(String member) {
+        return departedWithout.contains(member);
     }
 
     /** Returns whether a member holds the topic, or is unknown or doubted. */

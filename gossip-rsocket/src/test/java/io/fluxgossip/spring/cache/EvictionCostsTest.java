@@ -8,6 +8,7 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -35,6 +36,26 @@ class EvictionCostsTest {
 
             assertThat(cluster.topics(Evictions.EVICTIONS)).allMatch(topic -> topic.size() == 16);
             assertThat(caches).allMatch(cache -> cache.get("tea") == null);
+        }
+    }
+
+    @Test
+    void onlyTheCrashOfAMemberWithCachesClearsThem() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Cache cache = prices(cluster).getFirst();
+            cache.put("tea", "2.50");
+            for (Function<String, ?> start : List.<Function<String, ?>>of(cluster::add, cluster::restart)) {
+                start.apply("job");
+                cluster.advance(ofSeconds(5));
+                cluster.crash("job");
+                cluster.runUntil(() -> cluster.node("n1").currentMembers().size() == 1);
+            }
+            assertThat(cache.get("tea")).isNotNull();
+
+            cluster.crash("n2");
+            cluster.advance(ofSeconds(30));
+
+            assertThat(cache.get("tea")).isNull();
         }
     }
 
