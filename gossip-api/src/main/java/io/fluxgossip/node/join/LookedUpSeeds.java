@@ -7,6 +7,7 @@ import io.fluxgossip.model.GossipException;
 import io.fluxgossip.node.loop.Backoff;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -18,8 +19,8 @@ import reactor.util.Loggers;
 import reactor.util.context.Context;
 
 /**
- * Implements {@link Seeds#lookedUp}: addresses from a lookup, such as a DNS query, that is repeated every 30 s. After a
- * failed lookup the previous addresses stay in use, and the pause grows from 100 ms to 5 s. The log says when lookups
+ * Implements {@link Seeds#lookedUp}: addresses from a lookup, such as a DNS query, that is repeated every 30 s, and
+ * every 5 s while a dial of one has failed, since that seed may restart at another address. After a failed lookup the previous addresses stay in use, and the pause grows from 100 ms to 5 s. The log says when lookups
  * begin to fail, and when they succeed again.
  *
  * @param name identifies the seeds in the log and in the health of the node
@@ -45,10 +46,11 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
      *
      * @param timers the node's scheduler for the pauses
      * @param failureListener receives the reason when a lookup fails, and null when one succeeds
+     * @param hasDeadSeed returns whether the last dial of a seed has failed; safe from any thread
      */
-    record NodeContext(Scheduler timers, Consumer<@Nullable String> failureListener) {
+    record NodeContext(Scheduler timers, Consumer<@Nullable String> failureListener, BooleanSupplier hasDeadSeed) {
         /** Applies if the subscriber is not a node. */
-        private static final NodeContext NONE = new NodeContext(Schedulers.parallel(), reason -> {});
+        private static final NodeContext NONE = new NodeContext(Schedulers.parallel(), reason -> {}, () -> false);
 
         Context addTo(Context context) {
             return context.put(NodeContext.class, this);
@@ -102,11 +104,14 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
         }
 
         Mono<Long> pause() {
-            return Mono.delay(
-                    consecutiveFailures == 0
-                            ? LOOKUP_INTERVAL
-                            : Duration.ofMillis(Backoff.SEARCH.millis(consecutiveFailures - 1)),
-                    node.timers());
+            if (consecutiveFailures > 0) {
+                return Mono.delay(Duration.ofMillis(Backoff.SEARCH.millis(consecutiveFailures - 1)), node.timers());
+            }
+            Duration step = Duration.ofMillis(Backoff.SEARCH.longestMillis());
+            return Mono.delay(step, node.timers())
+                    .repeat(LOOKUP_INTERVAL.dividedBy(step) - 1)
+                    .takeUntil(_ -> node.hasDeadSeed().getAsBoolean())
+                    .last();
         }
     }
 }
