@@ -11,6 +11,7 @@ import io.fluxgossip.CounterTopic;
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
@@ -34,6 +35,25 @@ class DeploymentsTest {
 
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4, 1, node -> node.storage(disks));
+
+    @Test
+    void leaveInAsyncModeAddsNoEntriesToACounterWithALifetime() {
+        List<CounterTopic<String>> counters = cluster.topics(TopicSpec.counter("usage", Codec.utf8())
+                .expiring(ofDays(62))
+                .mode(Mode.async(ofMinutes(1)))
+                .maxKeys(50));
+        for (int key = 0; key < 40; key++) {
+            counters.get(key % 4).add("c" + key / 4, 1).block();
+        }
+        cluster.advance(ofMinutes(5));
+        cluster.await(cluster.node("n4").leave());
+        cluster.advance(ofMinutes(10));
+
+        for (int key = 0; key < 10; key++) {
+            counters.getFirst().add("new" + key, 1).block();
+        }
+        assertThat(counters.getFirst().get("c0")).isEqualTo(4);
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -48,7 +48,7 @@ import reactor.core.publisher.Mono;
  */
 final class ConvergedStates {
 
-    /** Longest wait after which a state is emitted although some of its values have been replaced meanwhile. */
+    /** Longest wait in sync mode after which a state is emitted although some of its values have been replaced. */
     private static final long SHORT_WAIT_MILLIS = 1_000;
 
     private final Loop loop;
@@ -132,6 +132,13 @@ final class ConvergedStates {
     void failWaiting(Throwable reason) {
         closedError = reason;
         feeds.values().forEach(feed -> feed.subscribers.notifyChanged());
+    }
+
+    /** Without pushes, a write and its confirmation may each wait for an exchange. */
+    private long usualWaitMillis() {
+        Mode current = mode.get();
+        return SHORT_WAIT_MILLIS
+                + (current.pushes() ? 0 : 2 * current.interval().toMillis());
     }
 
     /**
@@ -275,7 +282,7 @@ final class ConvergedStates {
                 EncodedSnapshot state = withoutExpired(candidate, newest);
                 long waitedMillis = loop.now() - startMillis;
                 long previousMillis = outdatedWaitMillis;
-                boolean isOutdated = waitedMillis > SHORT_WAIT_MILLIS && newest.replacesValueOf(state);
+                boolean isOutdated = waitedMillis > usualWaitMillis() && newest.replacesValueOf(state);
                 outdatedWaitMillis = isOutdated ? waitedMillis : 0;
                 // If the last state took as long, the topic is busy, and a newer state would be outdated too.
                 boolean isSkipped = isOutdated && waitedMillis > 2 * previousMillis;

@@ -90,8 +90,11 @@ final class StateQuorum implements Wait.Machine {
             phase = Phase.ASKING;
         }
         WaitStatus status = phase == Phase.ASKING ? tally.count(members, 0) : WaitStatus.ASKING;
-        if (status == WaitStatus.MET && topic.open.isUpdatingOwnedValues()) {
-            topic.awaitChange(wait.wake); // The values of a member that no longer counts have to be hidden first.
+        // The values of a member that no longer counts have to be hidden first, and those of one that does be shown.
+        if (status == WaitStatus.MET
+                && (topic.open.isUpdatingOwnedValues()
+                        || topic.open.awaitedOwners().stream().anyMatch(members::contains))) {
+            topic.awaitChange(wait.wake);
             return WaitStatus.ASKING;
         }
         return status;

@@ -144,7 +144,7 @@ final class StateRetention implements Retention {
 
     @Override
     public boolean isUpdatingOwnedValues() {
-        return owned.hasDueKeys() || !owned.awaitedOwners().isEmpty();
+        return owned.hasDueKeys();
     }
 
     @Override
