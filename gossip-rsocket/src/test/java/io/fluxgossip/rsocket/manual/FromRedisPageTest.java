@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.NotHeldException;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -37,7 +39,7 @@ class FromRedisPageTest {
     private final Instance first = instanceOn("n1");
     private final Instance second = instanceOn("n2");
 
-    private record Instance(Topic<String, String> sessions, Scheduler timer) {
+    private record Instance(GossipNode node, Topic<String, String> sessions, Scheduler timer) {
         private static final Duration LIMIT = ofSeconds(1);
 
         // docs begin
@@ -49,9 +51,15 @@ class FromRedisPageTest {
 
         Mono<String> userOf(String id, Version login) { // empty without a session
             Mono<String> read = Mono.fromSupplier(() -> sessions.containsKey("seen/" + id) ? sessions.get(id) : null);
-            return read.switchIfEmpty(
-                            sessions.await(login).timeout(LIMIT, timer).then(read))
-                    .delayUntil(user -> renew(id));
+            Mono<Version> arrived = sessions.await(login)
+                    .timeout(LIMIT, timer)
+                    .onErrorComplete(failure -> failure instanceof TimeoutException
+                            && !isMember(login.origin().life()));
+            return read.switchIfEmpty(arrived.then(read)).delayUntil(user -> renew(id));
+        }
+
+        boolean isMember(NodeId writer) {
+            return node.currentMembers().stream().anyMatch(member -> member.id().equals(writer));
         }
 
         Mono<Version> logOut(String id) {
@@ -66,6 +74,7 @@ class FromRedisPageTest {
 
     private Instance instanceOn(String name) {
         return new Instance(
+                cluster.node(name),
                 cluster.node(name)
                         .topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())
                                 .ordered()),
@@ -117,6 +126,15 @@ class FromRedisPageTest {
         cluster.runUntilConverged();
 
         assertThat(cluster.await(second.userOf("s-1", known))).isNull();
+    }
+
+    @Test
+    void cookieFromBeforeARestartOfAllHasNoSession() {
+        Version login = versionOfLogin("s-1");
+        List.of("n1", "n2").forEach(cluster::crash);
+        List.of("n1", "n2").forEach(cluster::restart);
+
+        assertThat(cluster.await(instanceOn("n2").userOf("s-1", login))).isNull();
     }
 
     @Test

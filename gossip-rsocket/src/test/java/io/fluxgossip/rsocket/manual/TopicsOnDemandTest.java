@@ -3,6 +3,7 @@ package io.fluxgossip.rsocket.manual;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
@@ -40,12 +41,17 @@ class TopicsOnDemandTest {
         }
 
         Mono<Topic<String, String>> of(String tenant) { // for each request
+            specOf(tenant); // An invalid name throws here, before other instances receive it.
             Mono<?> announced = names.containsKey(tenant) ? Mono.empty() : names.put(tenant, "");
             return announced.then(Mono.fromSupplier(() -> open(tenant))).delayUntil(Topic::ready);
         }
 
         private Topic<String, String> open(String tenant) {
-            return node.topic(TopicSpec.of("tenant-" + tenant, Codec.utf8(), Codec.utf8()));
+            return node.topic(specOf(tenant));
+        }
+
+        private static TopicSpec<String, String> specOf(String tenant) {
+            return TopicSpec.of("tenant-" + tenant, Codec.utf8(), Codec.utf8());
         }
     }
     // docs end
@@ -59,6 +65,7 @@ class TopicsOnDemandTest {
     private void assertTenantsSurviveACrashAndARollingUpdate(int count) {
         Tenants first = started(cluster.node("n1"));
         started(cluster.node("n2"));
+        assertThatThrownBy(() -> first.of("x".repeat(300))).isInstanceOf(IllegalArgumentException.class);
         cluster.await(Flux.range(0, count)
                 .flatMap(i -> first.of("t" + i).flatMap(topic -> topic.put("plan", "p" + i)))
                 .then());
