@@ -184,7 +184,7 @@ final class DumpLines {
         }
     }
 
-    private static List<String> firstOf(Collection<String> names) {
+    static List<String> firstOf(Collection<String> names) {
         return names.stream().distinct().limit(10).map(Names::onOneLine).toList();
     }
 
@@ -255,7 +255,7 @@ final class DumpLines {
             return 0;
         }
         long number = millis.asLong(-1);
-        if (number < 0) {
+        if (number < 0 || (millis.isFloatingPointNumber() && !millis.canConvertToExactIntegral())) {
             throw new IllegalArgumentException("'" + TTL + "' must be a number of milliseconds, was " + millis);
         }
         return number;

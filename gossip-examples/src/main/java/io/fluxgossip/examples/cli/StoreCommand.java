@@ -109,8 +109,9 @@ final class StoreCommand implements Callable<Integer> {
 
         out.println(current.size() + " keys are in " + file);
         content.warnings().forEach(this::warn);
-        warn("the file has the topics "
-                + current.stream().map(Value::topic).distinct().toList());
+        List<String> topics = current.stream().map(Value::topic).distinct().toList();
+        List<String> named = DumpLines.firstOf(topics);
+        warn("the file has the topics " + named + (topics.size() > named.size() ? " and others" : ""));
         String ofEnvironment = System.getenv().getOrDefault("GOSSIP_CLUSTER", "");
         if (!ofEnvironment.isEmpty() && !ofEnvironment.equals(cluster)) {
             warn("the file is for cluster '" + cluster + "' (--cluster), but GOSSIP_CLUSTER is '" + ofEnvironment

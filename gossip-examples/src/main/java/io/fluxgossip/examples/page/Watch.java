@@ -170,7 +170,8 @@ public final class Watch {
             arrivals.note(seen, caughtUp);
             Sighting last =
                     lastWrites.merge(topic.name(), seen, BinaryOperator.maxBy(Comparator.comparing(Sighting::version)));
-            if (key.equals(chosen.getOrDefault(topic.name(), last.key()))) {
+            String chosenKey = chosen.get(topic.name());
+            if (chosenKey == null ? version.equals(last.version()) : chosenKey.equals(key)) {
                 holders.written(topic, version);
             }
         }
