@@ -25,7 +25,7 @@ final class NettyVersions {
     static void check() {
         try {
             requireOneLine(loadedVersions());
-            var _ = Mono.empty().onErrorComplete();
+            var _ = Mono.empty().onErrorComplete(); // The newest method of Reactor that a node needs.
         } catch (LinkageError error) {
             throw incompatible(error.toString(), error);
         }
