@@ -153,6 +153,17 @@ class JacksonVersionsTest {
         }
     }
 
+    /** Has a property with the name of its type property. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
+    record Shape(String type) {}
+
+    @Test
+    void classWhoseTypePropertyIsAlsoItsOwnHasTheBytesOfStoredValues() {
+        assertThat(Jackson3Format.standard(Shape.class).write(new Shape("round")))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("{\"type\":\"Shape\",\"type\":\"round\"}");
+    }
+
     private static <T> void check(Class<T> type, Object value) {
         byte[] expected = new JsonMapper().writeValueAsBytes(value);
         for (JsonFormat<T> format : List.of(Jackson3Format.standard(type), Jackson2Format.standard(type))) {
