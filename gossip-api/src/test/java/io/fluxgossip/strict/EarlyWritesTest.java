@@ -336,7 +336,8 @@ class EarlyWritesTest {
             CompletableFuture<@Nullable Version> later = topic.put("later", "v").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
-            Await.until("the key is written", () -> topic.containsKey("k"));
+            topic.put("after the batches that have waited", "v").block(LIMIT);
+            assertThat(topic.containsKey("k")).isTrue();
             time.advanceTimeBy(ofSeconds(5));
 
             assertThat(later).succeedsWithin(LIMIT);

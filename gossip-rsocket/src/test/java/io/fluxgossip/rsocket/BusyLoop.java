@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
@@ -38,7 +39,7 @@ public final class BusyLoop {
                 .doOnNext(change -> code.run())
                 .contextWrite(GossipNode.INLINE)
                 .toFuture();
-        trigger.put("trigger", UUID.randomUUID().toString()).block(LIMIT);
+        trigger.put("trigger", UUID.randomUUID().toString(), Put.owned()).block(LIMIT);
         assertThat(ended).succeedsWithin(LIMIT);
     }
 }

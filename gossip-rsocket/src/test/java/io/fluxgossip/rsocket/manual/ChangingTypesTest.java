@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberTopics;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -267,6 +272,19 @@ class ChangingTypesTest {
             done.join();
         }
 
+        private static boolean reportsEndOf(Set<String> topics, Throwable failure) {
+            return failure instanceof NotHandedOverException
+                    && String.valueOf(failure.getMessage()).contains("the last copy of the topics " + topics + ", and");
+        }
+
+        private Set<String> topicsOf(GossipNode node) {
+            return cluster.await(node.topicsOfMembers()
+                    .filter(answer -> answer.member().id().equals(node.id()))
+                    .flatMapIterable(MemberTopics::topics)
+                    .map(TopicInfo::name)
+                    .collect(TreeSet::new, Set::add));
+        }
+
         void deploy(Function<GossipNode, Service> version) {
             for (GossipNode old : List.copyOf(serving.keySet())) {
                 GossipNode node = cluster.add("pod-" + cluster.time().toMillis());
@@ -274,7 +292,9 @@ class ChangingTypesTest {
                 writeDuring(node.ready());
                 serving.put(node, service);
                 serving.remove(old);
-                writeDuring(old.leave());
+                Set<String> ending = topicsOf(old);
+                ending.removeAll(topicsOf(node));
+                writeDuring(old.leave().onErrorComplete(failure -> reportsEndOf(ending, failure)));
                 cluster.advance(Duration.ofSeconds(2));
                 assertThat(serving.values())
                         .allSatisfy(each -> assertThat(each.read.get()).isEqualTo(expected));
