@@ -277,11 +277,12 @@ class ChangingTypesTest {
                     && String.valueOf(failure.getMessage()).contains("the last copy of the topics " + topics + ", and");
         }
 
-        private Set<String> topicsOf(GossipNode node) {
-            return cluster.await(node.topicsOfMembers()
+        private Set<String> topicsOf(GossipNode node, GossipNode asker) {
+            return cluster.await(asker.topicsOfMembers()
                     .filter(answer -> answer.member().id().equals(node.id()))
                     .flatMapIterable(MemberTopics::topics)
                     .map(TopicInfo::name)
+                    .filter(Set.of("articles", "products")::contains)
                     .collect(TreeSet::new, Set::add));
         }
 
@@ -292,8 +293,8 @@ class ChangingTypesTest {
                 writeDuring(node.ready());
                 serving.put(node, service);
                 serving.remove(old);
-                Set<String> ending = topicsOf(old);
-                ending.removeAll(topicsOf(node));
+                Set<String> ending = topicsOf(old, node);
+                ending.removeAll(topicsOf(node, old));
                 writeDuring(old.leave().onErrorComplete(failure -> reportsEndOf(ending, failure)));
                 cluster.advance(Duration.ofSeconds(2));
                 assertThat(serving.values())
