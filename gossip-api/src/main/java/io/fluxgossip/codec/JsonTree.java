@@ -59,9 +59,9 @@ public record JsonTree(TokenStreamFactory syntax) {
      * The tree of a value.
      *
      * @param itself the tree without a wrapper that only names its type
-     * @param sources the instance that each object was written from; the keys are compared by identity
+     * @param sources the instance that each object was written from
      */
-    record Written(Object tree, Object itself, Map<Properties, Object> sources) {}
+    record Written(Object tree, Object itself, IdentityHashMap<Properties, Object> sources) {}
 
     Object read(byte[] document) {
         return read(document, Map.of(), (_, _) -> {});
@@ -71,7 +71,7 @@ public record JsonTree(TokenStreamFactory syntax) {
     @SuppressWarnings("ReferenceEquality")
     <T> Written of(JsonFormat<T> format, T value) {
         Map<String, @Nullable Object> byPointer = new HashMap<>();
-        Map<Properties, Object> sources = new IdentityHashMap<>();
+        IdentityHashMap<Properties, Object> sources = new IdentityHashMap<>();
         Object tree = read(format.write(value, byPointer::put), byPointer, sources::put);
         Object itself = allObjectsOf(tree)
                 .limit(2)

@@ -8,6 +8,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.fixtures.SilentConnection;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.join.ForeignClusterGuard;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.transport.Transport;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
@@ -99,9 +101,18 @@ class CommonSeedTest {
         nodes.forEach(GossipNode::dispose);
     }
 
+    private static void loseMemberAt(Machine address, Machine caller) {
+        MemberState lost = MemberState.of(new NodeId("lost", 1), address.own.toString(), Map.of());
+        caller.host().connected(new Lost(new Hello("shop", Hello.PROTOCOL, lost)));
+    }
+
     private void start(String name, Machine machine) {
+        start(name, machine, Seeds.fixed("seed:7400"));
+    }
+
+    private void start(String name, Machine machine, Seeds seeds) {
         nodes.add(NodeSpec.of("shop", name)
-                .seeds(Seeds.fixed("seed:7400"))
+                .seeds(seeds)
                 .timers(time)
                 .start(machine)
                 .blockOptional(LIMIT)
@@ -124,8 +135,7 @@ class CommonSeedTest {
         Machine caller = new Machine(hostOfCaller, 7401, seedOfCaller);
         Machine reused = new Machine(reusedHost, 7402, seedThere);
         start("caller", caller);
-        MemberState lost = MemberState.of(new NodeId("lost", 1), reused.own.toString(), Map.of());
-        caller.host().connected(new Lost(new Hello("shop", Hello.PROTOCOL, lost)));
+        loseMemberAt(reused, caller);
         start("new", reused);
         time.advanceTimeBy(Duration.ofSeconds(2));
 
@@ -133,5 +143,17 @@ class CommonSeedTest {
 
         assertThat(hello.search().size()).isPositive();
         assertThat(reused.host().refusalOf(hello).isEmpty()).isEqualTo(isAdmitted);
+    }
+
+    @Test
+    void nodeThatStillLooksUpItsSeedsIsNotCalledAnotherCluster() {
+        Machine caller = new Machine("192.0.2.1", 7401, "192.0.2.9");
+        Machine restarted = new Machine("192.0.2.2", 7402, "192.0.2.1");
+        start("caller", caller);
+        loseMemberAt(restarted, caller);
+        start("lost", restarted, Seeds.lookedUp("seed", Mono.never()));
+        time.advanceTimeBy(Duration.ofSeconds(2));
+
+        assertThat(restarted.host().refusalOf(caller.host().hello(caller.own))).contains(ForeignClusterGuard.STARTING);
     }
 }

@@ -8,11 +8,13 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.model.Address;
 import io.fluxgossip.rsocket.tls.Tls;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.netty.DisposableServer;
+import reactor.netty.tcp.TcpServer;
 import reactor.core.publisher.Mono;
 
 /**
@@ -125,6 +129,26 @@ class TlsRefusalTest {
         log.await("connection from", "it speaks TLS, and this node has neither");
         log.await("connection to", "it has neither a key nor a certificate", "ssl.optional");
         assertThat(caller.currentMembers()).isEmpty();
+    }
+
+    @Test
+    void handshakeThatAProxyCutsLeadsToNoAdviceAgainstEncryption() {
+        AtomicInteger connections = new AtomicInteger();
+        DisposableServer cutting = TcpServer.create()
+                .host("127.0.0.1")
+                .handle((in, _) -> in.receive().next().then())
+                .doOnConnection(connection -> connection.markPersistent(false))
+                .bindNow(Cluster.LIMIT);
+        try (StallingProxy proxy = new StallingProxy(
+                () -> connections.incrementAndGet() == 1 ? new Address("127.0.0.1", cutting.port()) : node.address())) {
+            GossipNode caller = intruder(spec -> spec.tls(authority.tls("b")).seeds(Seeds.fixed(proxy.address())));
+            Cluster.awaitMet(caller, "a");
+
+            assertThat(connections).hasValueGreaterThan(1);
+            assertThat(log.all()).noneMatch(line -> line.contains("optionalEncryption"));
+        } finally {
+            cutting.disposeNow(Cluster.LIMIT);
+        }
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.fluxgossip.spring;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.TopicSpec;
@@ -63,6 +64,15 @@ class TopicOverridesTest {
                 .addFirst(new SystemEnvironmentPropertySource(
                         "systemEnvironment", Map.of("FLUXGOSSIP_TOPICS_" + variable, "7")));
         assertThat(configOf(topic, Mode.sync()).limits().maxKeys()).isEqualTo(7);
+    }
+
+    @Test
+    void orderedAppliesToValuesAndIsRefusedForCounters() {
+        environment.setProperty("fluxgossip.topics.prices.ordered", "true");
+
+        assertThat(configOf("prices", Mode.sync()).isOrdered()).isTrue();
+        assertThatThrownBy(() -> new TopicOverrides(environment).applyTo(TopicSpec.counter("prices", Codec.utf8())))
+                .hasMessageContaining("cannot be ordered");
     }
 
     @Test

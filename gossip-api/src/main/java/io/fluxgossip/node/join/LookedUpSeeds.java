@@ -20,8 +20,9 @@ import reactor.util.context.Context;
 
 /**
  * Implements {@link Seeds#lookedUp}: addresses from a lookup, such as a DNS query, that is repeated every 30 s, and
- * every 5 s while a dial of one has failed, since that seed may restart at another address. After a failed lookup the previous addresses stay in use, and the pause grows from 100 ms to 5 s. The log says when lookups
- * begin to fail, and when they succeed again.
+ * every 5 s while a dial of one has failed, since that seed may restart at another address. After a failed lookup the
+ * previous addresses stay in use, and the pause grows from 100 ms to 5 s. The log says when lookups begin to fail,
+ * and when they succeed again.
  *
  * @param name identifies the seeds in the log and in the health of the node
  * @param lookUp is subscribed to for each lookup; an error or an empty completion is a failure

@@ -136,6 +136,19 @@ class ObserverCommandsTest {
     }
 
     @Test
+    void holderOfAnOrderedTopicThatLacksTheOptionIsNamed() {
+        TopicSpec<String, String> prices = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());
+        nodes.get(0).topic(prices.ordered()).put("tea", "2.50").block(LIMIT);
+        nodes.get(1).topic(prices).ready().block(LIMIT);
+
+        assertThat(run("topics --json").out().lines())
+                .filteredOn(row -> row.contains("\"kind\":\"ordered\""))
+                .singleElement()
+                .asString()
+                .contains("\"prices\"", "\"lacking\":[\"b\"]");
+    }
+
+    @Test
     @Tag("slow")
     void writesThatMembersCannotUseAreReported() {
         Topic<String, String> small = nodes.get(0)
