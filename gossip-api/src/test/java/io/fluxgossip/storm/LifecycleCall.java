@@ -80,13 +80,8 @@ enum LifecycleCall {
     COMPLETE_STREAMS(true, by -> done(by.node(), node -> node.completeStreams())),
     LEAVE(true, by -> by.checks().left(by.self(), by.node().leave())),
     LEAVE_WITHIN(true, by -> by.checks().handedOver(by.self(), by.node().leave(by.timeout()))),
-    DISPOSE(
-            true,
-            by -> done(by.node(), node -> {
-                by.checks().ending(by.self());
-                node.dispose();
-            })),
-    CLOSE(true, by -> by.checks().left(by.self(), done(by.node(), node -> node.close())));
+    DISPOSE(true, by -> done(by.node(), node -> node.dispose())),
+    CLOSE(true, by -> by.checks().closedNode(by.self(), done(by.node(), node -> node.close())));
 
     private final boolean ends;
     private final boolean immediate;

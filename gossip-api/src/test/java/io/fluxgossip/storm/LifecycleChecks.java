@@ -87,8 +87,11 @@ final class LifecycleChecks {
     /** The nodes that each node has had among its members. */
     private final IdentityHashMap<NodeRun, Set<NodeRun>> everMet = new IdentityHashMap<>();
 
-    /** The number of calls and crashes that have ended each node. */
-    private final IdentityHashMap<NodeRun, Integer> endings = new IdentityHashMap<>();
+    /** The state at the first leave of each node that was open at that time. */
+    private final IdentityHashMap<NodeRun, Departure> departures = new IdentityHashMap<>();
+
+    /** Whether the first {@code leave()} or {@code close()} of a node that has ended was a success. */
+    private final IdentityHashMap<NodeRun, Boolean> outcomes = new IdentityHashMap<>();
 
     private boolean faulty;
 
@@ -97,6 +100,9 @@ final class LifecycleChecks {
 
     /** A key that its writer holds and that is being replicated. */
     private record Spreading(NodeRun by, String key, Duration since) {}
+
+    /** The keys that a node held when it began to leave, and the nodes that were closed by then. */
+    private record Departure(Set<String> held, List<NodeRun> ended) {}
 
     /** A subscriber of changes. */
     private static final class Updates {
@@ -199,7 +205,6 @@ final class LifecycleChecks {
 
     void crashed(String name) {
         closed.remove(name);
-        instances.stream().filter(run -> run.name().equals(name)).forEach(this::ending);
         quietSince = cluster.time();
     }
 
@@ -287,6 +292,19 @@ final class LifecycleChecks {
                 check(!self.isStranger(), () -> "a node is ready that all refuse");
             }
         });
+    }
+
+    /** Checks that a restarted seed is ready only with the keys of a member that has kept running. */
+    void checkReadyBeside(NodeRun self, NodeRun survivor) {
+        Set<String> keys = survivor.permanentKeys();
+        self.topic()
+                .ready()
+                .subscribe(
+                        null,
+                        failure -> reportViolation(self + " is not ready: " + failure),
+                        () -> check(
+                                missing(self, keys).isEmpty(),
+                                () -> self + " is ready beside " + survivor + " without " + missing(self, keys)));
     }
 
     Mono<Version> absent(NodeRun self, String key) {
@@ -409,7 +427,14 @@ final class LifecycleChecks {
         }
     }
 
-    /** Checks {@code leave()} and {@code close()}. */
+    /** Checks {@code close()}, which is a leave unless the node is closed. */
+    Mono<Void> closedNode(NodeRun self, Mono<Void> close) {
+        return self.node().isDisposed()
+                ? close.doOnError(failure -> reportViolation("close() of " + self + " failed with " + failure))
+                : left(self, close);
+    }
+
+    /** Checks {@code leave()}. */
     Mono<Void> left(NodeRun self, Mono<Void> leave) {
         return Mono.defer(() -> {
             Duration begun = cluster.time();
@@ -418,8 +443,18 @@ final class LifecycleChecks {
                             faulty || cluster.time().minus(begun).compareTo(LEAVE) < 0,
                             () -> self + " took " + cluster.time().minus(begun) + " to leave"))
                     .doOnError(failure ->
-                            check(failure instanceof NotHandedOverException, () -> "leave() failed with " + failure));
+                            check(failure instanceof NotHandedOverException, () -> "leave() failed with " + failure))
+                    .doOnSuccess(_ -> checkSameOutcome(self, true))
+                    .doOnError(_ -> checkSameOutcome(self, false));
         });
+    }
+
+    /** "A later leave() has the same outcome." */
+    private void checkSameOutcome(NodeRun self, boolean isSuccess) {
+        Boolean first = outcomes.putIfAbsent(self, isSuccess);
+        if (first != null) {
+            check(first == isSuccess, () -> "a later leave of " + self + (isSuccess ? " succeeds" : " fails"));
+        }
     }
 
     /** Checks {@code leave(Duration)}. */
@@ -446,41 +481,33 @@ final class LifecycleChecks {
     }
 
     /**
-     * Records a call, a cancellation or a crash that ends a node. If it is not the only one, it may cut a leave short.
-     */
-    void ending(NodeRun self) {
-        endings.merge(self, 1, Integer::sum);
-    }
-
-    /**
      * Checks that a successful leave has passed each key on, if a node is running that has ever been a member of the
-     * leaving one. A durable topic keeps its keys. A node that ends meanwhile may have received the key.
+     * leaving one. This holds for each later leave too. A node that ends meanwhile may have received the key.
      */
     private Mono<Void> withoutLoss(NodeRun self, Mono<Void> leave) {
-        ending(self);
-        if (self.node().isDisposed()) {
-            return leave;
+        if (!self.node().isDisposed()) {
+            List<NodeRun> ended =
+                    instances.stream().filter(other -> other.node().isDisposed()).toList();
+            departures.putIfAbsent(self, new Departure(self.permanentKeys(), ended));
         }
-        Set<String> held = self.permanentKeys();
-        List<NodeRun> ended =
-                instances.stream().filter(other -> other.node().isDisposed()).toList();
-        return leave.doOnSuccess(done -> {
-                    List<NodeRun> staying = everMet.getOrDefault(self, Set.of()).stream()
-                            .filter(NodeRun::hasJoined)
-                            .toList();
-                    Set<String> lost = new TreeSet<>(held);
-                    writes.stream().filter(write -> write.by().equals(self)).forEach(write -> lost.add(write.key()));
-                    instances.stream()
-                            .filter(other -> !other.equals(self) && !ended.contains(other))
-                            .forEach(other -> lost.removeAll(other.permanentKeys()));
+        Departure departure = departures.get(self);
+        return departure == null ? leave : leave.doOnSuccess(_ -> checkNothingIsLost(self, departure));
+    }
 
-                    check(
-                            lost.isEmpty()
-                                    || staying.isEmpty()
-                                    || self.isDurable()
-                                    || endings.getOrDefault(self, 0) > 1,
-                            () -> self + " has left, and " + lost + " with it; there are " + staying);
-                })
-                .doOnCancel(() -> ending(self));
+    private void checkNothingIsLost(NodeRun self, Departure departure) {
+        List<NodeRun> staying = everMet.getOrDefault(self, Set.of()).stream()
+                .filter(NodeRun::hasJoined)
+                .toList();
+        Set<String> lost = new TreeSet<>(departure.held());
+        writes.stream().filter(write -> write.by().equals(self)).forEach(write -> lost.add(write.key()));
+        instances.stream()
+                .filter(other -> !other.equals(self) && !departure.ended().contains(other))
+                .forEach(other -> lost.removeAll(other.permanentKeys()));
+
+        // "For a durable topic, no failed member counts: the values stay on this node's disk."
+        boolean haveAllFailed = staying.stream().noneMatch(other -> isMemberAt(self, other));
+        check(
+                lost.isEmpty() || staying.isEmpty() || (self.isDurable() && haveAllFailed),
+                () -> self + " has left, and " + lost + " with it; there are " + staying);
     }
 }
