@@ -61,7 +61,9 @@ class StormQuotationsTest {
         List<String> manual = manual();
         List<Quotation> quotations = quotationsOfStorms();
 
-        assertThat(quotations).hasSizeGreaterThan(100);
+        assertThat(quotations)
+                .hasSizeGreaterThan(100)
+                .anyMatch(quotation -> quotation.file().endsWith("/Exemption.java"));
         assertThat(quotations)
                 .filteredOn(quotation -> !quotation.isIn(manual))
                 .as("quotations that are not in the manual; quote today's sentence, or remove the exception")
@@ -145,7 +147,7 @@ class StormQuotationsTest {
     private static List<Quotation> quotationsOfStorms() throws IOException {
         List<Quotation> quotations = new ArrayList<>();
         for (String module : MODULES) {
-            for (Path file : filesIn(ROOT.resolve(module + "/src/test"), ".java")) {
+            for (Path file : filesIn(ROOT.resolve(module + "/src"), ".java")) {
                 String name = ROOT.relativize(file).toString().replace('\\', '/');
                 if (name.matches(".*(/storm/.*|Storm(Test)?\\.java)")) {
                     quotations.addAll(quotationsIn(name, Files.readString(file)));

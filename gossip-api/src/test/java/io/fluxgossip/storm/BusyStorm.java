@@ -53,6 +53,13 @@ public final class BusyStorm implements LongConsumer {
     /** Number of values of 1 kB that take more than one message. */
     private static final int BACKLOG_VALUES = 150;
 
+    enum Check {
+        MODE_WHEN_READY,
+        SWITCHED_MODE_WHEN_READY,
+        QUIET_KEYS_AFTER_AN_INTERRUPTED_TRANSFER,
+        QUIET_KEYS_IN_A_LARGE_CLUSTER
+    }
+
     private enum Step {
         CRASH_IN_A_TRANSFER,
         HASTY_LEAVE_IN_A_TRANSFER,
@@ -123,6 +130,7 @@ public final class BusyStorm implements LongConsumer {
                         .as("%s: quiet keys stay equal", this)
                         .isTrue();
                 assertThat(removals).as("%s: removals", this).isEmpty();
+                Coverage.countIf(size > 32, Check.QUIET_KEYS_IN_A_LARGE_CLUSTER);
             }
         }
 
@@ -135,6 +143,7 @@ public final class BusyStorm implements LongConsumer {
             assertThat(await(topic.ready().then(Mono.fromSupplier(topic::mode))))
                     .as("%s: mode of the ready topic on %s", this, node.id())
                     .isEqualTo(mode);
+            Coverage.count(mode.equals(spec.config().mode()) ? Check.MODE_WHEN_READY : Check.SWITCHED_MODE_WHEN_READY);
             return topic;
         }
 
@@ -203,6 +212,11 @@ public final class BusyStorm implements LongConsumer {
                     ofSeconds(8),
                     () -> behind.stream()
                             .anyMatch(name -> cluster.node(name).topic(spec).containsKey(key + "/0")));
+            Coverage.countIf(
+                    behind.stream()
+                            .map(name -> cluster.node(name).topic(spec))
+                            .anyMatch(copy -> copy.containsKey(key + "/0") && !copy.containsKey(key)),
+                    Check.QUIET_KEYS_AFTER_AN_INTERRUPTED_TRANSFER);
             end.run();
             writeUntil(ofSeconds(oneOf(List.of(0, 0, 3))), () -> false);
             cluster.heal();

@@ -1,5 +1,6 @@
 package io.fluxgossip.storm;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,7 @@ class BusyStormTest {
 
     @Test
     void quietKeysBecomeEqualWhileOthersAreOverwritten() {
-        StormSeeds.each("storm of busy keys", SampleSize.of(100, 2_000), new BusyStorm());
+        StormSeeds.each(
+                "storm of busy keys", SampleSize.of(100, 2_000), List.of(BusyStorm.Check.values()), new BusyStorm());
     }
 }

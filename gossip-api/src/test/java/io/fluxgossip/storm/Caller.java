@@ -36,6 +36,12 @@ record Caller(NodeRun self, SplittableRandom random, LifecycleChecks checks) {
         return topic().update(leased(), value -> value == null ? null : value + "+");
     }
 
+    /** Leaves, and does so once more after a failure. Unlike {@code retry}, this subscribes before a cancellation. */
+    Mono<Void> leaveAndRetry() {
+        Mono<Void> leave = checks.left(self, node().leave());
+        return leave.onErrorResume(_ -> leave);
+    }
+
     String value() {
         return self.name() + random.nextInt(1_000);
     }

@@ -40,6 +40,11 @@ public final class DeleteStorm implements LongConsumer {
     private static final int STEPS = 50;
     private static final int MAX_INSTANCES = 7;
 
+    enum Check {
+        DELETED_VALUE,
+        KEPT_VALUE
+    }
+
     private enum Kind {
         PLAIN,
         EXPIRING,
@@ -342,16 +347,24 @@ public final class DeleteStorm implements LongConsumer {
                 List<String> holders = core.stream()
                         .filter(name -> topic(name).containsKey(key))
                         .toList();
-                boolean hasOwner = state.kind != Kind.OWNED || nodes.contains(state.firstWriter);
                 if (state.fate == Fate.DELETED) {
+                    Coverage.count(Check.DELETED_VALUE);
                     assertThat(holders)
                             .as(() -> describe("deleted", key, state))
                             .isEmpty();
-                } else if (state.fate == Fate.KEPT && hasOwner && !Collections.disjoint(state.shownBy, nodes)) {
-                    assertThat(holders).as(() -> describe("kept", key, state)).isEqualTo(core);
+                } else if (state.fate == Fate.KEPT) {
+                    Coverage.countIf(!holders.isEmpty(), Check.KEPT_VALUE);
+                    assertThat(holders.equals(core) || mayBeMissing(state, nodes))
+                            .as(() -> holders + " are " + describe("kept", key, state))
+                            .isTrue();
                 }
                 state.isWrittenOutsideTheCore = false;
             });
+        }
+
+        private static boolean mayBeMissing(Key key, List<GossipNode> nodes) {
+            return Exemption.OWNER_HAS_ENDED.appliesIf(key.kind == Kind.OWNED && !nodes.contains(key.firstWriter))
+                    || Exemption.WRITE_ENDED_WITH_ITS_HOLDERS.appliesIf(Collections.disjoint(key.shownBy, nodes));
         }
 
         private String describe(String fate, String key, Key state) {

@@ -1,5 +1,6 @@
 package io.fluxgossip.storm;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,7 @@ class DeleteStormTest {
 
     @Test
     void deletedValuesStayDeletedAndAllOthersStay() {
-        StormSeeds.each("storm of deletes", SampleSize.of(50, 1_000), new DeleteStorm());
+        StormSeeds.each(
+                "storm of deletes", SampleSize.of(50, 1_000), List.of(DeleteStorm.Check.values()), new DeleteStorm());
     }
 }

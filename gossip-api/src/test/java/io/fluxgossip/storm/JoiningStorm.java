@@ -50,7 +50,8 @@ public final class JoiningStorm implements LongConsumer {
     /** Number of round trips that a call may take: to connect twice, to compare, and to transfer. */
     private static final int ROUND_TRIPS = 24;
 
-    private enum Call {
+    /** The calls, each with its own check. */
+    enum Call {
         READY,
         PUT_IF_ABSENT,
         AWAIT,
@@ -177,6 +178,7 @@ public final class JoiningStorm implements LongConsumer {
             }
             results.forEach(result -> assertThat(result).as("%s", this).isCompleted());
             checkOutcome();
+            Coverage.count(call);
         }
 
         /** Returns the version of a write that, in async mode, only its writer may hold. */

@@ -1,5 +1,6 @@
 package io.fluxgossip.storm;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,10 @@ class JoiningStormTest {
 
     @Test
     void callsOfNewNodesCountTheRealCluster() {
-        StormSeeds.each("storm of new nodes", SampleSize.of(600, 6_000), new JoiningStorm());
+        StormSeeds.each(
+                "storm of new nodes",
+                SampleSize.of(600, 6_000),
+                List.of(JoiningStorm.Call.values()),
+                new JoiningStorm());
     }
 }

@@ -78,7 +78,7 @@ enum LifecycleCall {
     // Calls that end the node or its streams
 
     COMPLETE_STREAMS(true, by -> done(by.node(), node -> node.completeStreams())),
-    LEAVE(true, by -> by.checks().left(by.self(), by.node().leave())),
+    LEAVE(true, Caller::leaveAndRetry),
     LEAVE_WITHIN(true, by -> by.checks().handedOver(by.self(), by.node().leave(by.timeout()))),
     DISPOSE(true, by -> done(by.node(), node -> node.dispose())),
     CLOSE(true, by -> by.checks().closedNode(by.self(), done(by.node(), node -> node.close())));

@@ -95,6 +95,27 @@ final class LifecycleChecks {
 
     private boolean faulty;
 
+    enum Check {
+        READY,
+        READY_BESIDE_A_SURVIVOR,
+        STRANGER_STAYS_OUT,
+        PUT_IF_ABSENT,
+        HELD_BY,
+        HELD_BY_SETTLED_MEMBERS,
+        EXPLAIN,
+        AGREEMENT,
+        CONVERGED,
+        UPDATES,
+        REOPENED_TOPIC,
+        DISK_AFTER_A_RESTART,
+        LEAVE_WITHOUT_LOSS,
+        DURABLE_LEAVE_WITHOUT_LOSS,
+        LATER_LEAVE_AFTER_A_SUCCESS,
+        LATER_LEAVE_AFTER_A_LOSS,
+        LEAVE_WITHIN,
+        LEAVE_UNDER_LOAD
+    }
+
     /** A write of a key that is never written again. */
     record Written(NodeRun by, String key, Version version, Duration at) {}
 
@@ -164,6 +185,7 @@ final class LifecycleChecks {
     /** Checks that a reopened durable topic still has the keys that it had when it was closed, and writes to it. */
     Mono<Version> opened(NodeRun self, Topic<String, String> topic) {
         Set<String> lost = new TreeSet<>(closed.getOrDefault(self.name(), Set.of()));
+        Coverage.countIf(!lost.isEmpty(), Check.REOPENED_TOPIC);
         lost.removeAll(topic.keys());
         check(lost.isEmpty(), () -> self + " has opened a topic again without " + lost);
         return topic.put(WRITE + newWrites++, "v");
@@ -264,6 +286,10 @@ final class LifecycleChecks {
                                 lastActive(other).minus(other.started()).compareTo(UNANSWERED) >= 0);
     }
 
+    private boolean mayBeFirst(NodeRun self) {
+        return Exemption.NODE_MAY_HAVE_BEGUN_A_CLUSTER.appliesIf(!cannotBeFirst(self));
+    }
+
     private Duration lastActive(NodeRun instance) {
         return instance.isActive() ? cluster.time() : lastActive.getOrDefault(instance, instance.started());
     }
@@ -280,23 +306,23 @@ final class LifecycleChecks {
 
     /** Checks that a node that all others refuse is still joining, however long it has waited. */
     void checkStillJoining(NodeRun self) {
+        Coverage.count(Check.STRANGER_STAYS_OUT);
         check(self.state() == Health.State.JOINING, () -> "all refuse " + self);
     }
 
     Mono<Void> ready(NodeRun self, Mono<Void> ready) {
         return ready.doOnSuccess(done -> {
-            if (cannotBeFirst(self)) {
-                check(
-                        missing(self, self.requiredKeys()).isEmpty(),
-                        () -> self + " is ready without " + missing(self, self.requiredKeys()));
-                check(!self.isStranger(), () -> "a node is ready that all refuse");
-            }
+            Coverage.countIf(!self.requiredKeys().isEmpty(), Check.READY);
+            Set<String> missing = missing(self, self.requiredKeys());
+            check(missing.isEmpty() || mayBeFirst(self), () -> self + " is ready without " + missing);
+            check(!self.isStranger() || mayBeFirst(self), () -> "a node is ready that all refuse");
         });
     }
 
     /** Checks that a restarted seed is ready only with the keys of a member that has kept running. */
     void checkReadyBeside(NodeRun self, NodeRun survivor) {
         Set<String> keys = survivor.permanentKeys();
+        Coverage.countIf(!missing(self, keys).isEmpty(), Check.READY_BESIDE_A_SURVIVOR);
         self.topic()
                 .ready()
                 .subscribe(
@@ -311,8 +337,9 @@ final class LifecycleChecks {
         return Mono.defer(() -> self.topic()
                         .put(key, "by " + self.node().id(), Put.plain().ifAbsent()))
                 .doOnNext(version -> {
+                    Coverage.count(Check.PUT_IF_ABSENT);
                     check(
-                            !cannotBeFirst(self) || !self.requiredKeys().contains(key),
+                            !self.requiredKeys().contains(key) || mayBeFirst(self),
                             () -> self + " has replaced '" + key + "', which was there before it");
                     spreading.add(new Spreading(self, key, cluster.time()));
                     Duration since = defaults.putIfAbsent(key, cluster.time());
@@ -328,6 +355,7 @@ final class LifecycleChecks {
         return self.topic()
                 .whenHeldBy(write.version(), wanted, Duration.ofSeconds(5))
                 .doOnNext(held -> {
+                    Coverage.count(isSettled() ? Check.HELD_BY_SETTLED_MEMBERS : Check.HELD_BY);
                     check(holdAll(held.by(), write.key()), () -> held + " is not true of '" + write.key() + "'");
                     boolean isAlone = held.by().equals(Set.of(self.name()));
                     boolean seesNobody = self.state() == Health.State.JOINING || self.state() == Health.State.ISOLATED;
@@ -343,12 +371,13 @@ final class LifecycleChecks {
                 });
     }
 
-    /** Returns whether the named nodes hold the key, ignoring those that are inactive or have just started. */
+    /** Returns whether those of the named nodes that are active hold the key. */
     private boolean holdAll(Collection<String> names, String key) {
         return instances.stream()
                 .filter(other -> other.isActive() && names.contains(other.name()))
-                .filter(other -> age(other).compareTo(SETTLED) > 0)
-                .allMatch(other -> other.holds(key));
+                .allMatch(other -> other.holds(key)
+                        || Exemption.CONFIRMER_MAY_HAVE_RESTARTED.appliesIf(
+                                age(other).compareTo(SETTLED) <= 0));
     }
 
     Mono<Held> heldByNoMember(NodeRun self, Version version) {
@@ -369,22 +398,22 @@ final class LifecycleChecks {
                                 .map(Explanation.Holder::name)
                                 .toList();
                         check(holdAll(names, write.key()), () -> reported + " is not true of '" + write.key() + "'");
-                        boolean mayHaveFailed = !quietSince.equals(quietAtFirst);
+                        Coverage.countIf(!known.isEmpty(), Check.EXPLAIN);
                         check(
-                                mayHaveFailed
-                                        || known.stream()
-                                                .filter(NodeRun::isActive)
-                                                .allMatch(other -> names.contains(other.name())),
+                                known.stream().filter(NodeRun::isActive).allMatch(other -> names.contains(other.name()))
+                                        || Exemption.FAULT_DURING_THE_CALL.appliesIf(!quietSince.equals(quietAtFirst)),
                                 () -> reported + " leaves out some of " + known);
                     });
         });
     }
 
     Flux<Agreement> agreement(NodeRun self, Flux<Agreement> agreement) {
-        return agreement.doOnNext(reported -> check(
-                !reported.isComplete()
-                        || (self.state() != Health.State.JOINING && self.state() != Health.State.ISOLATED),
-                () -> self + " agrees with itself: " + reported));
+        return agreement.doOnNext(reported -> {
+            if (self.state() == Health.State.JOINING || self.state() == Health.State.ISOLATED) {
+                Coverage.count(Check.AGREEMENT);
+                check(!reported.isComplete(), () -> self + " agrees with itself: " + reported);
+            }
+        });
     }
 
     Flux<Snapshot<String, String>> converged(NodeRun self, Flux<Snapshot<String, String>> converged) {
@@ -393,6 +422,7 @@ final class LifecycleChecks {
                     .filter(key -> key.startsWith(WRITE))
                     .toList();
             for (NodeRun other : isSettled() ? established(self) : List.<NodeRun>of()) {
+                Coverage.countIf(!lasting.isEmpty(), Check.CONVERGED);
                 check(
                         missing(other, lasting).isEmpty(),
                         () -> self + " takes for converged what " + other + " lacks: " + missing(other, lasting));
@@ -422,6 +452,7 @@ final class LifecycleChecks {
                     .map(Written::key)
                     .collect(Collectors.toCollection(TreeSet::new));
             missed.removeAll(subscriber.before);
+            Coverage.countIf(!missed.isEmpty(), Check.UPDATES);
             missed.removeAll(subscriber.received);
             check(missed.isEmpty(), () -> "a subscriber of " + subscriber.of + " was not told of " + missed);
         }
@@ -440,7 +471,7 @@ final class LifecycleChecks {
             Duration begun = cluster.time();
             return withoutLoss(self, leave)
                     .doOnSuccess(done -> check(
-                            faulty || cluster.time().minus(begun).compareTo(LEAVE) < 0,
+                            cluster.time().minus(begun).compareTo(LEAVE) < 0,
                             () -> self + " took " + cluster.time().minus(begun) + " to leave"))
                     .doOnError(failure ->
                             check(failure instanceof NotHandedOverException, () -> "leave() failed with " + failure))
@@ -453,6 +484,7 @@ final class LifecycleChecks {
     private void checkSameOutcome(NodeRun self, boolean isSuccess) {
         Boolean first = outcomes.putIfAbsent(self, isSuccess);
         if (first != null) {
+            Coverage.count(first ? Check.LATER_LEAVE_AFTER_A_SUCCESS : Check.LATER_LEAVE_AFTER_A_LOSS);
             check(first == isSuccess, () -> "a later leave of " + self + (isSuccess ? " succeeds" : " fails"));
         }
     }
@@ -464,14 +496,15 @@ final class LifecycleChecks {
             List<NodeRun> met = instances.stream()
                     .filter(other -> other.hasJoined() && isMemberAt(self, other))
                     .toList();
-            return withoutLoss(self, leave)
-                    .doOnSuccess(done -> check(
-                            !isSettled()
-                                    || met.stream()
-                                            .filter(NodeRun::isActive)
-                                            .allMatch(other ->
-                                                    missing(other, held).isEmpty()),
-                            () -> self + " has left, and not all others hold what it held"));
+            return withoutLoss(self, leave).doOnSuccess(done -> {
+                Coverage.countIf(isSettled() && !met.isEmpty(), Check.LEAVE_WITHIN);
+                check(
+                        met.stream()
+                                        .filter(NodeRun::isActive)
+                                        .allMatch(other -> missing(other, held).isEmpty())
+                                || Exemption.HOLDER_IS_NOT_CONNECTED.appliesIf(!isSettled()),
+                        () -> self + " has left, and not all others hold what it held");
+            });
         });
     }
 
@@ -486,8 +519,9 @@ final class LifecycleChecks {
      */
     private Mono<Void> withoutLoss(NodeRun self, Mono<Void> leave) {
         if (!self.node().isDisposed()) {
-            List<NodeRun> ended =
-                    instances.stream().filter(other -> other.node().isDisposed()).toList();
+            List<NodeRun> ended = instances.stream()
+                    .filter(other -> other.node().isDisposed())
+                    .toList();
             departures.putIfAbsent(self, new Departure(self.permanentKeys(), ended));
         }
         Departure departure = departures.get(self);
@@ -504,10 +538,13 @@ final class LifecycleChecks {
                 .filter(other -> !other.equals(self) && !departure.ended().contains(other))
                 .forEach(other -> lost.removeAll(other.permanentKeys()));
 
-        // "For a durable topic, no failed member counts: the values stay on this node's disk."
-        boolean haveAllFailed = staying.stream().noneMatch(other -> isMemberAt(self, other));
+        Coverage.countIf(
+                !staying.isEmpty(), self.isDurable() ? Check.DURABLE_LEAVE_WITHOUT_LOSS : Check.LEAVE_WITHOUT_LOSS);
         check(
-                lost.isEmpty() || staying.isEmpty() || (self.isDurable() && haveAllFailed),
+                lost.isEmpty()
+                        || Exemption.NO_MET_MEMBER_STAYS.appliesIf(staying.isEmpty())
+                        || Exemption.DURABLE_LEAVE_AMONG_FAILED_MEMBERS.appliesIf(
+                                self.isDurable() && staying.stream().noneMatch(other -> isMemberAt(self, other))),
                 () -> self + " has left, and " + lost + " with it; there are " + staying);
     }
 }

@@ -1,12 +1,8 @@
 package io.fluxgossip.storm;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.fluxgossip.storm.LifecycleStorm.CallKind;
 import io.fluxgossip.storm.LifecycleStorm.Stage;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,20 +12,12 @@ import org.junit.jupiter.api.Test;
 class LifecycleStormTest {
 
     private static final int SEEDS = SampleSize.of(200, 800);
-    private static final int LEAST_CALLS = SampleSize.of(5, 20);
 
     @Test
     void callsKeepTheirGuaranteesInEveryNodeState() {
-        Map<CallKind, Integer> made = new ConcurrentHashMap<>();
-        boolean ranMany = StormSeeds.each(
-                "storm of calls",
-                SEEDS,
-                new LifecycleStorm(call -> made.merge(call, 1, Integer::sum), StormSeeds.trace()));
-        if (ranMany) {
-            assertThat(kinds().filter(kind -> made.getOrDefault(kind, 0) < LEAST_CALLS))
-                    .as("calls that were made fewer than " + LEAST_CALLS + " times")
-                    .isEmpty();
-        }
+        List<?> checks = Stream.concat(Stream.of(LifecycleChecks.Check.values()), kinds())
+                .toList();
+        StormSeeds.each("storm of calls", SEEDS, checks, new LifecycleStorm());
     }
 
     /** A call that returns at once cannot be cancelled. */

@@ -75,7 +75,8 @@ public final class ProgressStorm implements LongConsumer {
                     SlowModes.ALL.stream(), Stream.of(Mode.sync(), Mode.sync(ofMillis(200)), Mode.async(ofSeconds(1))))
             .toList();
 
-    private enum Call {
+    /** The calls, each with its own check. */
+    enum Call {
         LEAVE,
         LEAVE_TOPIC,
         TWO_LEAVE,
@@ -96,7 +97,7 @@ public final class ProgressStorm implements LongConsumer {
     }
 
     /** What a run has besides its faults. These are drawn apart, so that a seed without any keeps its run. */
-    private enum Circumstance {
+    enum Circumstance {
         REGIONS(40),
         /** A further member has lost power just before the call. */
         SILENT_CRASH(15),
@@ -213,6 +214,8 @@ public final class ProgressStorm implements LongConsumer {
             cluster.advance(ofMillis(random.nextInt(1, 1_500)));
             makeCall(oneOf(cluster.nodes()));
             writes.stop();
+            Coverage.count(call);
+            circumstances.forEach(Coverage::count);
         }
 
         private GossipNode add(String name, int region, UnaryOperator<NodeSpec> settings) {
@@ -387,14 +390,14 @@ public final class ProgressStorm implements LongConsumer {
             boolean isReconnecting = isReconnecting();
             expectEnd(Mono.whenDelayError(leavers.stream().map(how).toList()), LEAVE.plus(ofSuspicion()));
             leavers.forEach(leaver -> owed.putAll(writes.completedOn(leaver)));
-            // "A holder that is suspected or not connected may get them from another holder later", and a lost dial
-            // takes 10 s to time out.
-            if (hasLostMessages() || isReconnecting) {
-                assertThat(allBut(leavers))
-                        .as("%s", this)
-                        .anyMatch(node -> SteadyWrites.countLacking(node.topic(spec), owed) == 0);
-            } else {
-                expectHeld(owed, allBut(leavers));
+            List<GossipNode> staying = allBut(leavers);
+            long complete = staying.stream()
+                    .filter(node -> SteadyWrites.countLacking(node.topic(spec), owed) == 0)
+                    .count();
+            if (complete < staying.size()
+                    && !Exemption.HOLDER_IS_NOT_CONNECTED.appliesIf(
+                            complete > 0 && (hasLostMessages() || isReconnecting))) {
+                expectHeld(owed, staying);
             }
         }
 

@@ -1,5 +1,9 @@
 package io.fluxgossip.storm;
 
+import io.fluxgossip.storm.ProgressStorm.Call;
+import io.fluxgossip.storm.ProgressStorm.Circumstance;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +15,8 @@ class ProgressStormTest {
 
     @Test
     void callsEndInTimeAndWithTheirData() {
-        StormSeeds.each("storm of progress", SampleSize.of(400, 4_000), new ProgressStorm());
+        List<?> checks = Stream.concat(Stream.of(Call.values()), Stream.of(Circumstance.values()))
+                .toList();
+        StormSeeds.each("storm of progress", SampleSize.of(400, 4_000), checks, new ProgressStorm());
     }
 }

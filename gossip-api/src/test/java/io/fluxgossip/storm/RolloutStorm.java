@@ -41,6 +41,11 @@ public final class RolloutStorm implements LongConsumer {
 
     private static final Duration STEP = ofMillis(500);
 
+    enum Check {
+        READY_DURING_THE_FAULT,
+        READY_AFTER_THE_FAULT
+    }
+
     private enum Fault {
         FIREWALL_DROPS,
         FIREWALL_REJECTS,
@@ -178,6 +183,8 @@ public final class RolloutStorm implements LongConsumer {
                 ready.forEach(held -> assertThat(held.join())
                         .as("what an instance holds when it is ready despite %s", fault)
                         .containsAllEntriesOf(values));
+                Coverage.countIf(
+                        !ready.isEmpty(), isFaulty ? Check.READY_DURING_THE_FAULT : Check.READY_AFTER_THE_FAULT);
                 atReadiness.removeIf(CompletableFuture::isDone);
                 while (old.size() > instances - (fresh.size() - atReadiness.size())) {
                     stop(cluster.node(old.remove()));

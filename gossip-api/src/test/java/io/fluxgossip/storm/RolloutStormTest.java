@@ -1,5 +1,6 @@
 package io.fluxgossip.storm;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,10 @@ class RolloutStormTest {
 
     @Test
     void rolloutsBehindFaultsLoseNoValueAndEndWhenTheFaultDoes() {
-        StormSeeds.each("storm of rollouts", SampleSize.of(100, 2_000), new RolloutStorm());
+        StormSeeds.each(
+                "storm of rollouts",
+                SampleSize.of(100, 2_000),
+                List.of(RolloutStorm.Check.values()),
+                new RolloutStorm());
     }
 }

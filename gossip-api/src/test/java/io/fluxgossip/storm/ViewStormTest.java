@@ -50,9 +50,18 @@ class ViewStormTest {
             "numbers", number -> Bytes.utf8("" + number), bytes -> Integer.valueOf(bytes.toUtf8()));
     private static final List<String> TOPICS = List.of("a", "b");
 
+    /** The streams of a view, whose elements are checked. */
+    private enum Check {
+        STATES,
+        VALUE,
+        TOP,
+        DIFFS
+    }
+
     @Test
     void viewsMatchQueryWithDeletesExpiryLostOwnersAndUnreadableValues() {
-        StormSeeds.each("storm of views", SampleSize.of(100, 200), seed -> simulate(seed, 12, 150));
+        StormSeeds.each(
+                "storm of views", SampleSize.of(100, 200), List.of(Check.values()), seed -> simulate(seed, 12, 150));
     }
 
     @Test
@@ -63,7 +72,7 @@ class ViewStormTest {
 
     @Test
     void viewsMatchQueryOnRealThreads() {
-        StormSeeds.each("storm of views on threads", 300, seed -> {
+        StormSeeds.each("storm of views on threads", 300, List.of(Check.values()), seed -> {
             GossipNode node = TestNodes.start(Schedulers.boundedElastic());
             Run run = new Run(seed, node, 8);
             for (int step = 0; step < 80; step++) {
@@ -215,14 +224,16 @@ class ViewStormTest {
             Map<String, Integer> copy = new HashMap<>(Map.of("from before the reset", 1));
             return switch (random.nextInt(4)) {
                 case 0 ->
-                    new Reader(this, pipeline, "states", view.states().map(rows -> new HashMap<>(rows)), rows -> rows);
+                    new Reader(
+                            this, pipeline, Check.STATES, view.states().map(rows -> new HashMap<>(rows)), rows -> rows);
                 case 1 ->
-                    new Reader(this, pipeline, "value", view.value(key), rows -> Optional.ofNullable(rows.get(key)));
+                    new Reader(
+                            this, pipeline, Check.VALUE, view.value(key), rows -> Optional.ofNullable(rows.get(key)));
                 case 2 ->
                     new Reader(
                             this,
                             pipeline,
-                            "top",
+                            Check.TOP,
                             view.top(3, order),
                             rows -> rows.entrySet().stream()
                                     .sorted(order.thenComparing(Map.Entry.comparingByKey()))
@@ -232,7 +243,7 @@ class ViewStormTest {
                     new Reader(
                             this,
                             pipeline,
-                            "diffs",
+                            Check.DIFFS,
                             view.diffs(betweenDiffs)
                                     .doOnNext(diff -> diff.applyTo(copy))
                                     .map(diff -> new HashMap<>(copy)),
@@ -247,6 +258,7 @@ class ViewStormTest {
     private static final class Reader {
         private final Run run;
         private final String name;
+        private final Check stream;
         private final BiFunction<Integer, Integer, Object> expected;
         private final Element subscription;
         private final TestSubscriber<Element> subscriber =
@@ -255,10 +267,11 @@ class ViewStormTest {
         Reader(
                 Run run,
                 RandomPipeline pipeline,
-                String stream,
+                Check stream,
                 Flux<?> elements,
                 Function<Map<String, Integer>, Object> shown) {
             this.run = run;
+            this.stream = stream;
             this.name = pipeline.text() + "." + stream;
             this.expected = (first, second) -> shown.apply(pipeline.query()
                     .apply(run.moments.get(0).get(first), run.moments.get(1).get(second)));
@@ -290,6 +303,7 @@ class ViewStormTest {
                 assertThat(isOfOneMoment(element))
                         .as("%s has emitted %s", name, element)
                         .isTrue();
+                Coverage.count(stream);
                 before = element;
             }
         }

@@ -16,10 +16,12 @@ import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.StormSeeds;
 import io.fluxgossip.testing.MemoryStorage;
 import java.time.Duration;
@@ -86,6 +88,14 @@ class WriteOrderStormTest {
         LEAVE_TOPICS
     }
 
+    private enum Check {
+        VALUES,
+        COUNT,
+        SET,
+        SIBLINGS,
+        EVENTS
+    }
+
     static Stream<Arguments> delaysAndEnds() {
         return Stream.of(Delay.values())
                 .flatMap(delay -> Stream.of(End.values()).map(end -> Arguments.of(delay, end)));
@@ -94,7 +104,7 @@ class WriteOrderStormTest {
     @ParameterizedTest
     @MethodSource("delaysAndEnds")
     void writesAreStoredInTheirOrder(Delay delay, End end) {
-        StormSeeds.each("order of writes", 250, seed -> new Run(delay, seed).check(end));
+        StormSeeds.each("order of writes", 250, List.of(Check.values()), seed -> new Run(delay, seed).check(end));
     }
 
     private static final class Run {
@@ -112,6 +122,7 @@ class WriteOrderStormTest {
         private long count;
 
         private final List<CompletableFuture<?>> results = new ArrayList<>();
+        private CompletableFuture<?> closed = CompletableFuture.completedFuture(true);
 
         Run(Delay delay, long seed) {
             this.delay = delay;
@@ -128,14 +139,16 @@ class WriteOrderStormTest {
         }
 
         void check(End end) {
-            List<ReplicatedTopic> topics = List.of(
-                    node.topic(VALUES), node.topic(COUNTS), node.topic(SETS), node.topic(SIBLINGS), node.topic(EVENTS));
+            SetTopic<String, String> sets = node.topic(SETS);
+            SiblingsTopic<String, String> lists = node.topic(SIBLINGS);
+            List<ReplicatedTopic> topics =
+                    List.of(node.topic(VALUES), node.topic(COUNTS), sets, lists, node.topic(EVENTS));
             CompletableFuture<@Nullable List<Integer>> received =
                     node.topic(EVENTS).payloads().collectList().toFuture();
             Runnable writeAndEnd = () -> {
                 writeAll();
                 switch (end) {
-                    case CLOSE -> node.close();
+                    case CLOSE -> close();
                     case LEAVE -> node.leave().subscribe();
                     case LEAVE_TOPICS -> topics.forEach(topic -> topic.leave().subscribe());
                 }
@@ -148,10 +161,30 @@ class WriteOrderStormTest {
             }
 
             assertThat(results).allSatisfy(result -> assertThat(result).succeedsWithin(LIMIT));
+            // The last write may be a removal, which has no result among these.
+            Await.until(
+                    "the removals are applied",
+                    () -> lists.keys().equals(siblings.keySet())
+                            && sets.elements("k").equals(elements));
             node.dispose();
             node.onDispose().block(LIMIT);
+            assertThat(closed).succeedsWithin(LIMIT);
             assertThat(received).succeedsWithin(LIMIT).isEqualTo(published);
             checkStored();
+            Coverage.countIf(!values.isEmpty(), Check.VALUES);
+            Coverage.countIf(count > 0, Check.COUNT);
+            Coverage.countIf(!elements.isEmpty(), Check.SET);
+            Coverage.countIf(!siblings.isEmpty(), Check.SIBLINGS);
+            Coverage.countIf(!published.isEmpty(), Check.EVENTS);
+        }
+
+        /** Outside the loop, the call blocks until the node is disposed, since the node waits for its cluster. */
+        private void close() {
+            if (delay == Delay.BUSY_LOOP) {
+                node.close();
+            } else {
+                closed = CompletableFuture.runAsync(node::close, Thread::startVirtualThread);
+            }
         }
 
         private void whileBusy(Runnable work) {

@@ -9,7 +9,10 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.StormSeeds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -17,21 +20,28 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts, kills and renames the node of one directory, with failed starts and copies of the directory in between. */
+@Tag("storm")
 @Tag("slow")
 class DirectoryStormTest {
 
     private static final Duration LIMIT = ofSeconds(20);
     private static final TopicSpec<String, String> KEYS =
             TopicSpec.of("keys", Codec.utf8(), Codec.utf8()).durable();
+
+    private enum Check {
+        RESTART,
+        START_FROM_A_COPY,
+        START_AFTER_A_FAILED_ONE
+    }
 
     private static RSocketGossip anyNodeIn(Path directory, Random random) {
         return RSocketGossip.cluster("shop").name("node-" + random.nextInt(3)).storage(MvStorage.in(directory));
@@ -50,17 +60,29 @@ class DirectoryStormTest {
         return copy;
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void noConfirmedWriteIsLostAndNoDeletedKeyReturns(long seed, @TempDir Path root) throws IOException {
+    @Test
+    void noConfirmedWriteIsLostAndNoDeletedKeyReturns(@TempDir Path root) {
+        StormSeeds.each("storm of directories", 3, List.of(Check.values()), seed -> {
+            try {
+                run(seed, Files.createTempDirectory(root, "seed"));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        });
+    }
+
+    private static void run(long seed, Path root) throws IOException {
         Random random = new Random(seed);
         Map<String, String> confirmed = new HashMap<>();
         Path directory = root.resolve("first");
+        Check next = Check.RESTART;
         for (int run = 0; run < 12; run++) {
             try (GossipNode node = anyNodeIn(directory, random).startNow(LIMIT)) {
                 Topic<String, String> keys = node.topic(KEYS);
                 keys.ready().block(LIMIT);
                 assertThat(keys.snapshot()).as("run %d", run).isEqualTo(confirmed);
+                Coverage.countIf(!confirmed.isEmpty(), next);
+                next = Check.RESTART;
                 String added = "key-" + random.nextInt(6);
                 String removed = "key-" + random.nextInt(6);
                 keys.put(added, "run " + run).then(keys.remove(removed)).block(LIMIT);
@@ -69,12 +91,14 @@ class DirectoryStormTest {
                 assertThatThrownBy(anyNodeIn(directory, random).start()::block).hasMessageContaining("in use");
                 if (random.nextBoolean()) {
                     directory = copyOf(directory, random);
+                    next = Check.START_FROM_A_COPY;
                 }
             }
             if (random.nextBoolean()) {
                 try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                     RSocketGossip failing = anyNodeIn(directory, random).bind("127.0.0.1", taken.getLocalPort());
                     assertThatThrownBy(() -> failing.startNow(LIMIT)).hasMessageContaining(":" + taken.getLocalPort());
+                    next = Check.START_AFTER_A_FAILED_ONE;
                 }
             }
             if (random.nextBoolean()) {

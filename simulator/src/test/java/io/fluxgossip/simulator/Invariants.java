@@ -10,8 +10,11 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +32,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Invariants implements Observer {
 
+    /** The invariants, which a storm counts. */
+    public enum Check {
+        TIMESTAMPS_INCREASE,
+        CHANGE_HAS_THE_REPLACED_ENTRY,
+        REMOVAL_HAS_ITS_CAUSE,
+        REMOVED_VALUE_IS_DELETED_OR_EXPIRED,
+        VERSIONS_INCREASE,
+        COVERED_WRITE_IS_KNOWN,
+        COVERED_VALUE_IS_HELD,
+        EXPIRED_VALUE_IS_HIDDEN,
+        PURGED_KEY_STAYS_DELETED,
+        WATERMARKS_NEVER_DECREASE,
+        NO_WATERMARK_IS_AHEAD_OF_ITS_ORIGIN,
+        CHANGES_ADD_UP_TO_THE_STATE
+    }
+
     /** Maximum clock skew plus timer delay, in microseconds. */
     private long slackMicros = 500_000;
 
@@ -42,8 +61,6 @@ public final class Invariants implements Observer {
 
     /** A replica with an unchanged fingerprint is checked once in this number of events. */
     private int fullCheckEvery = 16;
-
-    private boolean isStrict;
 
     private final LongSupplier micros;
 
@@ -127,12 +144,6 @@ public final class Invariants implements Observer {
         forwardStepsMicros += forward.toNanos() / 1_000;
     }
 
-    /*     * Forbids losing a value unless it or a newer write to its key is a delete or has expired, however old it is.
-     */
-    public void beStrict() {
-        isStrict = true;
-    }
-
     /** Checks unchanged replicas only once in this number of events, which speeds up runs with many restarts. */
     public void checkUnchangedEvery(int oneIn) {
         fullCheckEvery = oneIn;
@@ -168,7 +179,7 @@ public final class Invariants implements Observer {
         to.byKey.computeIfAbsent(entry.key(), unknown -> new ArrayList<>()).add(written);
         to.winners.merge(entry.key(), written, (held, now) -> isLater(now.entry(), held.entry()) ? now : held);
         Long last = to.last.put(entry.origin(), entry.timestamp());
-        check(last == null || last < entry.timestamp(), node, "timestamps rise strictly", entry);
+        check(last == null || last < entry.timestamp(), node, Check.TIMESTAMPS_INCREASE, entry);
     }
 
     /** Compares versions independently of the production code, so that a bug there is not repeated here. */
@@ -192,15 +203,14 @@ public final class Invariants implements Observer {
             check(
                     Objects.equals(before, withValue(update.previous())),
                     node,
-                    "a change tells what it replaces",
-                    update + ", and not " + before);
+                    Check.CHANGE_HAS_THE_REPLACED_ENTRY,
+                    Arrays.asList(update, before));
             if (before != null && withValue(entry) == null) {
-                check(isJustified(topic, before, entry), node, "what is gone was deleted, or is over", update);
-                check(hasItsCause(topic, entry), node, "a removal has its cause", update);
+                check(hasItsCause(topic, entry), node, Check.REMOVAL_HAS_ITS_CAUSE, update);
                 check(
-                        !isStrict || isDeletedOrExpired(topic, before),
+                        isDeletedOrExpired(topic, before, entry),
                         node,
-                        "only a delete or an expiry removes a value",
+                        Check.REMOVED_VALUE_IS_DELETED_OR_EXPIRED,
                         update);
             }
             if (entry != null) {
@@ -235,19 +245,11 @@ public final class Invariants implements Observer {
                                 && mayBePurged(topic, written.entry())));
     }
 
-    /** Returns whether the value has expired, has a newer delete or expiry, or is old enough for one to be purged. */
-    private boolean isJustified(String topic, Entry value, @Nullable Entry now) {
+    /** Returns whether the value has expired, or a newer write to its key is a delete or has expired. */
+    private boolean isDeletedOrExpired(String topic, Entry value, @Nullable Entry now) {
         if (now != null && now.version().equals(value.version())) {
             return isExpired(Objects.requireNonNull(writes(topic).all.get(value.version())));
         }
-        boolean newer = writes(topic).byKey.getOrDefault(value.key(), List.of()).stream()
-                .anyMatch(written ->
-                        isLater(written.entry(), value) && (written.entry().isTombstone() || isExpired(written)));
-        return newer || mayBePurged(topic, value);
-    }
-
-    /** Returns whether the value has expired, or a newer write to its key is a delete or has expired. */
-    private boolean isDeletedOrExpired(String topic, Entry value) {
         return writes(topic).byKey.getOrDefault(value.key(), List.of()).stream()
                 .anyMatch(written ->
                         !isLater(value, written.entry()) && (written.entry().isTombstone() || isExpired(written)));
@@ -282,7 +284,11 @@ public final class Invariants implements Observer {
                 && isOfLaterHistory(entry, node)
                 && Objects.equals(entry.value(), last.value());
         boolean isExtended = last != null && isExtendedByALeap(last, entry);
-        check(isLater || isExpiry || isPurged || isRedated || isExtended, node, "versions of a key rise", entry);
+        check(
+                isLater || isExpiry || isPurged || Exemption.CLOCK_WAS_SET.appliesIf(isRedated || isExtended),
+                node,
+                Check.VERSIONS_INCREASE,
+                entry);
         newest.put(entry.key(), entry);
     }
 
@@ -338,13 +344,13 @@ public final class Invariants implements Observer {
                 check(
                         isKnown || (isGone && mayBePurged(topic, winner.entry())),
                         node,
-                        "the digest covers what is known",
+                        Check.COVERED_WRITE_IS_KNOWN,
                         winner);
                 Entry held = withValue(replica.get(winner.entry().key()));
                 check(
                         isGone || (held != null && held.version().equals(version)) || winner.endsWithoutDelete(),
                         node,
-                        "what is known and not over has a value",
+                        Check.COVERED_VALUE_IS_HELD,
                         winner);
             }
         }
@@ -355,12 +361,10 @@ public final class Invariants implements Observer {
         for (Entry shown :
                 observationsOf(node).mirror.getOrDefault(topic, Map.of()).values()) {
             Written written = Objects.requireNonNull(writes(topic).all.get(shown.version()));
-            long expiryMicros = written.atMicros() + shown.ttlMillis() * 1_000;
-            check(
-                    !shown.expires() || micros.getAsLong() - expiryMicros < maxDelayMicros,
-                    node,
-                    "what is over is not shown",
-                    shown);
+            if (shown.expires()) {
+                long expiryMicros = written.atMicros() + shown.ttlMillis() * 1_000;
+                check(micros.getAsLong() - expiryMicros < maxDelayMicros, node, Check.EXPIRED_VALUE_IS_HIDDEN, shown);
+            }
         }
     }
 
@@ -378,7 +382,7 @@ public final class Invariants implements Observer {
         boolean rose = held != null
                 && isLater(purged.tombstone(), held)
                 && purged.covered().covers(held.version());
-        check(!rose, node, "what was deleted stays deleted", held + " of " + purged);
+        check(!rose, node, Check.PURGED_KEY_STAYS_DELETED, purged);
     }
 
     private void checkWatermarks(NodeView node, String topic, Replica replica) {
@@ -389,11 +393,11 @@ public final class Invariants implements Observer {
         writes(topic).last.forEach((origin, last) -> {
             long watermark = replica.watermark(origin);
             Long before = seen.put(origin, watermark);
-            check(before == null || before <= watermark, node, "watermarks never go back", origin);
+            check(before == null || before <= watermark, node, Check.WATERMARKS_NEVER_DECREASE, origin);
             check(
-                    watermark <= last || laterHistories.contains(origin),
+                    watermark <= last || Exemption.WRITES_WERE_RESTAMPED.appliesIf(laterHistories.contains(origin)),
                     node,
-                    "no watermark passes its origin's last write",
+                    Check.NO_WATERMARK_IS_AHEAD_OF_ITS_ORIGIN,
                     origin);
         });
     }
@@ -434,7 +438,7 @@ public final class Invariants implements Observer {
             Map<Bytes, Entry> held = new HashMap<>();
             node.replica(topic).liveEntries().forEach(entry -> held.put(entry.key(), entry));
             Map<Bytes, Entry> mirror = observationsOf(node).mirror.getOrDefault(topic, Map.of());
-            check(held.equals(mirror), node, "changes tell the state and no more", topic);
+            check(held.equals(mirror), node, Check.CHANGES_ADD_UP_TO_THE_STATE, topic);
         }
     }
 
@@ -442,7 +446,8 @@ public final class Invariants implements Observer {
         return observations.computeIfAbsent(node.id(), unknown -> new Observations());
     }
 
-    private static void check(boolean holds, NodeView node, String invariant, Object about) {
+    private static void check(boolean holds, NodeView node, Check invariant, Object about) {
+        Coverage.count(invariant);
         if (!holds) {
             throw new AssertionError(invariant + ": violated at " + node.id() + " by " + about);
         }

@@ -12,6 +12,7 @@ import io.fluxgossip.benchmarks.jvm.RetainedHeap;
 import io.fluxgossip.benchmarks.ledger.Sample;
 import io.fluxgossip.benchmarks.ledger.Staleness;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,8 @@ final class StreamStorm {
     /** What the manual allows beside the values that subscribers have seen last: for changes, and for whole states. */
     private static final long MAX_OTHER_BYTES = (8 + 1) << 20;
 
-    private enum Kind {
+    /** The kinds of streams, for each of which the staleness is checked. */
+    enum Kind {
         CHANGES,
         UPDATES,
         KEYS,
@@ -299,6 +301,7 @@ final class StreamStorm {
             double ownSeconds =
                     speed == Speed.FAST ? 0 : (passes * elementsPerPass + 1) * SLOW_ELEMENT.toMillis() / 1e3;
             if (speed != Speed.STALLED) {
+                Coverage.countIf(!shown.isEmpty(), kind);
                 assertThat(staleness.longestSeconds())
                         .as("staleness of %s", this)
                         .isLessThan(ownSeconds + (kind == Kind.CONVERGED ? 0.5 : 0.02));

@@ -1,6 +1,7 @@
 package io.fluxgossip.benchmarks.storm;
 
 import io.fluxgossip.storm.StormSeeds;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,6 +11,6 @@ class StreamStormTest {
 
     @Test
     void subscribersOfAnySpeedStayFreshAndRetainOnlyWhatTheyHaveSeen() {
-        StormSeeds.each("streams", 50, StreamStorm::run);
+        StormSeeds.each("streams", 50, List.of(StreamStorm.Kind.values()), StreamStorm::run);
     }
 }

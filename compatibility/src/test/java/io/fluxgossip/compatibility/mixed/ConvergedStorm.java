@@ -4,6 +4,8 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +45,13 @@ final class ConvergedStorm {
 
     private static final List<String> ACKS = List.of("all", "holders", "holders", "majority");
 
-    private final long seed;
+    enum Check {
+        CONFIRMATION,
+        CONVERGED_STATE,
+        FIRST_ELEMENT,
+        PROGRESS_UNDER_WRITES
+    }
+
     private final SplittableRandom random;
     private final VersionLoader release;
     private final VersionLoader today;
@@ -102,12 +110,11 @@ final class ConvergedStorm {
     }
 
     ConvergedStorm(long seed, VersionLoader release, VersionLoader today) {
-        this.seed = seed;
         this.release = release;
         this.today = today;
         random = new SplittableRandom(seed);
         isMixed = random.nextBoolean();
-        time.advanceTimeTo(START.plus(Duration.ofDays(seed)));
+        time.advanceTimeTo(START.plus(Duration.ofDays(Math.floorMod(seed, 50_000))));
         wire = new VirtualWire(time, random.split());
         isSync = random.nextBoolean();
         isCrowded = random.nextBoolean();
@@ -140,7 +147,7 @@ final class ConvergedStorm {
     }
 
     private void fail(String what) {
-        violations.add("seed " + seed + (isSync ? ", sync" : ", async") + (isMixed ? ", mixed: " : ": ") + what);
+        violations.add((isSync ? "sync" : "async") + (isMixed ? ", mixed: " : ": ") + what);
     }
 
     private <T> T any(List<T> some) {
@@ -282,24 +289,20 @@ final class ConvergedStorm {
 
     /** Whether this node may have hidden or dropped an owned value since that time, or a newer one of its key. */
     private boolean mayHaveLostOwner(Node node, Write write, long sinceMillis) {
-        return write.key().startsWith(TopicNode.OWNED)
+        return Exemption.OWNER_HAS_ENDED.appliesIf(write.key().startsWith(TopicNode.OWNED)
                 && Stream.of(write, newest.getOrDefault(write.key(), write))
                         .anyMatch(one -> one.writer() != node
                                 && !node.topicNode
                                         .membersSince(sinceMillis)
-                                        .contains(one.writer().topicNode.id()));
+                                        .contains(one.writer().topicNode.id())));
     }
 
-    /**
-     * Owned values are dropped "when another value needs their room", and can be fetched again only from
-     * an owner that still has the topic open.
-     */
     private boolean hasEndedWithItsTopic(Write write) {
-        return isTight
+        return Exemption.OWNED_VALUE_WAS_DROPPED.appliesIf(isTight
                 && write.key().startsWith(TopicNode.OWNED)
                 && write.writer().openedAt > write.tick()
                 && (write.writer().openedAt > tick
-                        || !shows(write.writer().topicNode.values(), write));
+                        || !shows(write.writer().topicNode.values(), write)));
     }
 
     /** Whether these values contain a write or a newer one of its key. */
@@ -323,20 +326,18 @@ final class ConvergedStorm {
                 .toList();
     }
 
-    /**
-     * Checks the confirmations of a write. A member that has closed the topic or restarted since the call is skipped,
-     * since it may have confirmed before that.
-     */
+    /** Checks the confirmations of a write. */
     private void confirm(Write write) {
         long askedMillis = now();
         long askedTick = ++tick;
         if (!write.isRefused()) {
             write.writer().topicNode.whenHeld(write.timestamp(), any(ACKS), names -> {
                 for (Node node : open()) {
+                    Coverage.countIf(names.contains(node.name) && node != write.writer(), Check.CONFIRMATION);
                     if (names.contains(node.name)
-                            && node.openedAt < askedTick
-                            && !hasEndedWithItsTopic(write)
-                            && !lackedBy(node, List.of(write), askedMillis).isEmpty()) {
+                            && !lackedBy(node, List.of(write), askedMillis).isEmpty()
+                            && !Exemption.CONFIRMER_MAY_HAVE_RESTARTED.appliesIf(node.openedAt >= askedTick)
+                            && !hasEndedWithItsTopic(write)) {
                         fail(node.name + " has confirmed " + write + " and does not show it");
                     }
                 }
@@ -386,6 +387,7 @@ final class ConvergedStorm {
             long pinnedAfterMillis = times.get(Math.max(0, times.size() - 2));
             List<Node> steady =
                     counted().filter(other -> other.openedAt < pinnedAfter).toList();
+            Coverage.countIf(steady.size() > 1 && !state.isEmpty(), Check.CONVERGED_STATE);
             List<String> lacking = new ArrayList<>();
             steady.forEach(other -> lackedBy(other, writesOf(state), pinnedAfterMillis).stream()
                     .limit(1)
@@ -411,6 +413,7 @@ final class ConvergedStorm {
         /** Checks that the first element contains what another node held. */
         private void checkBarrier(Node other, Map<String, String> first) {
             for (Write write : heldAtFirst.getOrDefault(other, List.of())) {
+                Coverage.countIf(other != node, Check.FIRST_ELEMENT);
                 if (!shows(first, write)
                         && Stream.of(node, other).noneMatch(one -> mayHaveLostOwner(one, write, times.get(0)))) {
                     fail("the first element of " + this + " lacks " + write + ", which " + other.name + " held");
@@ -478,6 +481,7 @@ final class ConvergedStorm {
                 "elements under constant writes",
                 () -> served.stream().allMatch(subscriber -> shows(subscriber.last, first)),
                 () -> write(any(open()), "busy", "v" + tick));
+        Coverage.countIf(open().size() > 1, Check.PROGRESS_UNDER_WRITES);
         settle();
         await(
                 "the state of all members as the last element",

@@ -1,5 +1,7 @@
 package io.fluxgossip.compatibility.mixed;
 
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +32,12 @@ final class MixedStorm {
     private static final Duration LONGEST_CALM = Duration.ofMinutes(5);
     private static final Duration EVENTS = Duration.ofSeconds(10);
 
+    enum Check {
+        VALUE_OF_THE_RELEASE_ON_THIS_BUILD,
+        VALUE_OF_THIS_BUILD_ON_THE_RELEASE,
+        COUNTER
+    }
+
     private final long seed;
     private final SplittableRandom random;
     private final VersionLoader release;
@@ -50,18 +58,14 @@ final class MixedStorm {
 
     private record NodeRun(Member member, boolean isReleased, int number) {}
 
-    private static final class Written {
-        private int runNumber;
-        private String last = "";
-        private final Set<String> all = new HashSet<>();
-    }
+    private record Written(NodeRun writer, String last, Set<String> all) {}
 
     MixedStorm(long seed, VersionLoader release, VersionLoader today) {
         this.seed = seed;
         this.release = release;
         this.today = today;
         random = new SplittableRandom(seed);
-        time.advanceTimeTo(START.plus(Duration.ofHours(seed)));
+        time.advanceTimeTo(START.plus(Duration.ofHours(Math.floorMod(seed, 1_000_000))));
         wire = new VirtualWire(time, random.split());
         isSync = random.nextBoolean();
     }
@@ -91,9 +95,7 @@ final class MixedStorm {
         wire.failures().forEach(failure -> violations.add("a frame was not taken: " + failure));
         runs.values().forEach(nodeRun -> nodeRun.member().stop());
         time.dispose();
-        return violations.stream()
-                .map(problem -> "seed " + seed + ": " + problem)
-                .toList();
+        return violations;
     }
 
     /** Checks that an event of each node reaches all nodes. */
@@ -181,10 +183,9 @@ final class MixedStorm {
 
     /** Records a write. An empty value is a delete. */
     private void recordWrite(String key, NodeRun nodeRun, String value) {
-        Written now = written.computeIfAbsent(key, unknown -> new Written());
-        now.runNumber = nodeRun.number();
-        now.last = value;
-        now.all.add(value);
+        Set<String> all = written.containsKey(key) ? written.get(key).all() : new HashSet<>();
+        all.add(value);
+        written.put(key, new Written(nodeRun, value, all));
     }
 
     private boolean isOneCluster() {
@@ -205,14 +206,17 @@ final class MixedStorm {
     }
 
     private void check(NodeRun nodeRun, List<String> violations) {
-        Set<Integer> running = runs.values().stream().map(NodeRun::number).collect(Collectors.toSet());
         Map<String, String> held = nodeRun.member().values();
         written.forEach((key, what) -> {
             String value = held.getOrDefault(key, "");
-            boolean isRight = running.contains(what.runNumber)
-                    ? value.equals(what.last)
-                    : value.isEmpty() || what.all.contains(value);
-            if (!isRight) {
+            Coverage.countIf(
+                    !value.isEmpty() && what.writer.isReleased() != nodeRun.isReleased(),
+                    nodeRun.isReleased()
+                            ? Check.VALUE_OF_THIS_BUILD_ON_THE_RELEASE
+                            : Check.VALUE_OF_THE_RELEASE_ON_THIS_BUILD);
+            if (!value.equals(what.last)
+                    && !Exemption.WRITE_ENDED_WITH_ITS_HOLDERS.appliesIf(
+                            !runs.containsValue(what.writer) && (value.isEmpty() || what.all.contains(value)))) {
                 violations.add(key + " is '" + value + "', and '" + what.last + "' was written last");
             }
         });
@@ -222,7 +226,8 @@ final class MixedStorm {
                         entry.getKey() + "#" + entry.getValue().number(), 0L))
                 .sum();
         long max = counted.values().stream().mapToLong(Long::longValue).sum();
-        if (count < certain || count > max) {
+        Coverage.countIf(certain > 0, Check.COUNTER);
+        if (count != max && !Exemption.WRITE_ENDED_WITH_ITS_HOLDERS.appliesIf(certain <= count && count < max)) {
             violations.add("the counter is " + count + ", and must be " + certain + " to " + max);
         }
     }

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
-import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.spring.TestTransactions;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
+import io.fluxgossip.storm.StormSeeds;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,17 +29,22 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Instances read and change a database through their caches, during cuts, pauses, restarts, bursts and transactions.
- * After the faults have ended, each cached value equals the one in the database. No entry expires during a run. {@code
- * -Dgossip.seeds=1000} tries more seeds.
+ * After the faults have ended, each cached value equals the one in the database. No entry expires during a run.
  */
+@Tag("storm")
 @Tag("long")
 class EvictionStormTest {
 
-    private static final int SEEDS = Integer.getInteger("gossip.seeds", 10);
+    private static final int SEEDS = 10;
     private static final int ROUNDS = 6;
     private static final int STEPS = 120;
     private static final int KEYS = 30;
     private static final List<String> TABLES = List.of("prices", "rights", "orders");
+
+    private enum Check {
+        VALUE_AFTER_FAULTS,
+        VALUE_WITHOUT_FAULTS
+    }
 
     @Test
     void noStaleValueStaysWithDefaultSettings() {
@@ -50,7 +57,8 @@ class EvictionStormTest {
     }
 
     private static void runStorms(UnaryOperator<NodeSpec> settings) {
-        TestSeeds.each(SEEDS, random -> {
+        StormSeeds.each("storm of evictions", SEEDS, List.of(Check.values()), seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
             try (SimulatedCluster cluster = SimulatedCluster.of(random.nextInt(2, 6), random.nextLong(), settings)) {
                 new Storm(cluster.latency(ofMillis(1), ofMillis(5)), random).run();
             }
@@ -66,6 +74,12 @@ class EvictionStormTest {
         private final List<Runnable> loads = new ArrayList<>();
 
         private final Set<NodeId> met = new HashSet<>();
+
+        /** The rows that this instance has changed. */
+        private final Set<Row> changed = new HashSet<>();
+
+        /** The rows that an instance has changed which has crashed before this one met it. */
+        private final Set<Row> changedByStrangers = new HashSet<>();
 
         Instance(GossipNode node) {
             node.members()
@@ -111,6 +125,7 @@ class EvictionStormTest {
                 }
                 settle();
                 instances.forEach(this::check);
+                hasFault = false;
             }
             instances.forEach(this::readAll);
             cluster.advance(ofSeconds(60));
@@ -177,6 +192,7 @@ class EvictionStormTest {
         }
 
         private void evict(Instance one, Row row) {
+            one.changed.add(row);
             if (random.nextInt(100) == 0) {
                 one.cacheOf(row).clear();
             } else {
@@ -205,13 +221,13 @@ class EvictionStormTest {
             update(one, row);
         }
 
-        /** An instance that crashes before another one has met it leaves no trace of its evictions there. */
         private void restart(Instance one) {
-            if (!instances.stream().allMatch(other -> other.equals(one) || other.met.contains(one.node.id()))) {
-                return;
-            }
+            List<Instance> unaware = instances.stream()
+                    .filter(other -> !other.equals(one) && !other.met.contains(one.node.id()))
+                    .toList();
             if (hasFault || random.nextBoolean()) {
                 cluster.crash(one.name());
+                unaware.forEach(other -> other.changedByStrangers.addAll(one.changed));
                 hasFault = true;
             } else {
                 cluster.runUntil(one.node.leave().toFuture()::isDone);
@@ -237,22 +253,27 @@ class EvictionStormTest {
             for (Instance one : instances) {
                 finishLoads(one);
             }
-            hasFault = false;
         }
 
         private void check(Instance one) {
             for (Row row : rows()) {
-                Object cached = ((com.github.benmanes.caffeine.cache.Cache<?, ?>)
+                Map<?, ?> cache = ((com.github.benmanes.caffeine.cache.Cache<?, ?>)
                                 one.cacheOf(row).getNativeCache())
-                        .asMap()
-                        .get(row.key());
-                if (cached != null) {
-                    checkedValues++;
-                    assertThat(cached)
-                            .as("%s on %s after %s", row, one.name(), cluster.time())
-                            .isEqualTo(stored(row));
+                        .asMap();
+                Object cached = cache.get(row.key());
+                if (cached == null) {
+                    continue;
+                }
+                checkedValues++;
+                Coverage.count(hasFault ? Check.VALUE_AFTER_FAULTS : Check.VALUE_WITHOUT_FAULTS);
+                if (!cached.equals(stored(row))) {
+                    assertThat(Exemption.EVICTOR_WAS_NEVER_MET.appliesIf(one.changedByStrangers.contains(row)))
+                            .as("%s is stale on %s after %s", row, one.name(), cluster.time())
+                            .isTrue();
+                    cache.remove(row.key());
                 }
             }
+            one.changedByStrangers.clear();
         }
 
         private static List<Row> rows() {

@@ -1,18 +1,18 @@
 package io.fluxgossip.simulator.storm;
 
 import io.fluxgossip.model.Dissemination;
-import io.fluxgossip.model.Dissemination.Stop;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.simulator.Invariants;
 import io.fluxgossip.simulator.ReplicaDump;
 import io.fluxgossip.simulator.SimulatedNode;
 import io.fluxgossip.simulator.Simulation;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +44,11 @@ public final class CoreStorm implements LongConsumer {
 
     /** Allowance for the interval of garbage collection and for clock skew. */
     private static final Duration PURGE_SLACK = Duration.ofMillis(1_500);
+
+    enum Check {
+        TOMBSTONES_ARE_PURGED,
+        PUSHES_REACH_ALL
+    }
 
     private final Consumer<String> tracer;
 
@@ -116,22 +121,10 @@ public final class CoreStorm implements LongConsumer {
             }
             TOPICS.forEach(topic -> topics.add(TopicConfig.of(topic)
                     .withMode(someMode())
-                    .withDissemination(someDissemination())
+                    .withDissemination(RandomTopic.dissemination(random))
                     .withTombstoneTtl(tombstoneTtl)
                     .withLimits(Limits.DEFAULT.withMaxTombstones(maxTombstones))
                     .withReconciliation(RandomTopic.reconciliation(random))));
-        }
-
-        private Dissemination someDissemination() {
-            return switch (random.nextInt(8)) {
-                case 0 -> Dissemination.direct();
-                case 1 -> Dissemination.flood(Topology.ring());
-                case 2 -> Dissemination.flood(Topology.grid());
-                case 3 -> Dissemination.flood(Topology.randomRegular(3));
-                case 4 -> Dissemination.tree(Topology.full());
-                case 5 -> Dissemination.rumor(2, Duration.ofMillis(50), Stop.useless(3));
-                default -> Dissemination.flood(Topology.full());
-            };
         }
 
         long run() {
@@ -171,7 +164,7 @@ public final class CoreStorm implements LongConsumer {
             } else if (dice < 85) {
                 switchMode();
             } else if (dice < 88) {
-                simulation.partition(List.of(someNames()));
+                StormMembers.partition(simulation, random);
             } else if (dice < 91) {
                 healSometimes();
             } else if (dice < 94) {
@@ -225,7 +218,7 @@ public final class CoreStorm implements LongConsumer {
         private Mode someMode() {
             Duration interval = LONGEST_INTERVAL.dividedBy(random.nextInt(1, 5));
             Duration window = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(200) : 0);
-            Dissemination by = someDissemination();
+            Dissemination by = RandomTopic.dissemination(random);
             return switch (random.nextInt(6)) {
                 case 0 ->
                     Mode.adaptive(Duration.ofMillis(random.nextInt(1, 300))).repairEvery(interval);
@@ -249,12 +242,6 @@ public final class CoreStorm implements LongConsumer {
             return living.get(random.nextInt(living.size()));
         }
 
-        private List<String> someNames() {
-            return simulation.names().stream()
-                    .filter(name -> random.nextBoolean())
-                    .toList();
-        }
-
         private void endFaultsAndConverge() {
             simulation.network().loss(0).duplication(0);
             simulation.heal();
@@ -276,6 +263,7 @@ public final class CoreStorm implements LongConsumer {
                 simulation.advance(MAX_VALUE_TTL
                         .plus(tombstoneTtl.multipliedBy(17).dividedBy(16))
                         .plus(PURGE_SLACK));
+                Coverage.count(Check.TOMBSTONES_ARE_PURGED);
                 for (SimulatedNode node : simulation.living()) {
                     for (String topic : TOPICS) {
                         if (node.replica(topic).tombstones() > 0) {
@@ -318,18 +306,18 @@ public final class CoreStorm implements LongConsumer {
             }
         }
 
-        /**
-         * Waits until the replicas are equal. Rumor topics are skipped: without rounds, a rumor may miss some nodes.
-         */
         private void awaitConvergence(String complaint) {
             List<String> reliable = topics.stream()
                     .filter(topic -> !(topic.dissemination() instanceof Dissemination.Rumor))
                     .map(TopicConfig::name)
                     .toList();
-            boolean equal =
-                    simulation.runUntil(() -> reliable.stream().allMatch(simulation::isEqual), Duration.ofSeconds(60));
-            if (!equal) {
-                throw new AssertionError(complaint + ":\n" + states());
+            simulation.runUntil(() -> reliable.stream().allMatch(simulation::isEqual), Duration.ofSeconds(60));
+            Coverage.countIf(!reliable.isEmpty(), Check.PUSHES_REACH_ALL);
+            for (String topic : TOPICS) {
+                if (!simulation.isEqual(topic)
+                        && !Exemption.RUMOR_WITHOUT_EXCHANGES.appliesIf(!reliable.contains(topic))) {
+                    throw new AssertionError(complaint + ":\n" + states());
+                }
             }
         }
 

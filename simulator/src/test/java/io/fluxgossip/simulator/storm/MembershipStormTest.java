@@ -14,9 +14,10 @@ import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.SimulatedNode;
 import io.fluxgossip.simulator.Simulation;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import io.fluxgossip.storm.StormSeeds;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,9 +45,15 @@ class MembershipStormTest {
     /** Limit on the mean messages per node and second. One exchange and its answer per interval make 7. */
     private static final int MESSAGES_PER_SECOND = 100;
 
+    private enum Check {
+        LATER_STATE_SUPERSEDES,
+        FAILURE_FOLLOWS_SUSPICION,
+        LEAVE_IS_FINAL
+    }
+
     @Test
     void runningNodesConvergeToTheTrueMembership() {
-        StormSeeds.each("storm of members", SEEDS, seed -> new Run(seed).run());
+        StormSeeds.each("storm of members", SEEDS, List.of(Check.values()), seed -> new Run(seed).run());
     }
 
     private static final class Run implements Observer {
@@ -96,14 +103,15 @@ class MembershipStormTest {
             boolean one = false;
             for (int i = 0; i < 90 && !one; i++) {
                 advance(Duration.ofSeconds(1));
-                one = faultsLeft.isNegative() && isOneMembership();
+                one = faultsLeft.isNegative() && StormMembers.areKnownToAll(simulation);
             }
             if (!one) {
-                throw new AssertionError("not one membership after 90 seconds of quiet:\n" + tables());
+                throw new AssertionError(
+                        "not one membership after 90 seconds of quiet:\n" + StormMembers.tables(simulation));
             }
             advance(Duration.ofSeconds(20));
-            if (!isOneMembership()) {
-                throw new AssertionError("one membership did not last:\n" + tables());
+            if (!StormMembers.areKnownToAll(simulation)) {
+                throw new AssertionError("one membership did not last:\n" + StormMembers.tables(simulation));
             }
             if (messages > MESSAGES_PER_SECOND * nodeSeconds) {
                 throw new AssertionError(messages / nodeSeconds + " messages per node and second");
@@ -139,9 +147,7 @@ class MembershipStormTest {
                 Duration lasting = isBehindNat ? pause.plus(KEEP_ALIVE) : pause;
                 faultsLeft = lasting.compareTo(faultsLeft) > 0 ? lasting : faultsLeft;
             } else if (dice < 88) {
-                simulation.partition(List.of(simulation.names().stream()
-                        .filter(name -> random.nextBoolean())
-                        .toList()));
+                StormMembers.partition(simulation, random);
             } else if (dice < 100) {
                 simulation.heal();
             } else {
@@ -152,32 +158,6 @@ class MembershipStormTest {
 
         private void join() {
             simulation.start("n" + started++, topic);
-        }
-
-        private boolean isOneMembership() {
-            List<NodeId> living =
-                    simulation.living().stream().map(SimulatedNode::id).sorted().toList();
-            return simulation.living().stream().allMatch(node -> alive(node).equals(living));
-        }
-
-        private static List<NodeId> alive(SimulatedNode node) {
-            return node.core().memberStates().values().stream()
-                    .filter(memberState ->
-                            memberState.state() == MemberStatus.ALIVE || memberState.state() == MemberStatus.SUSPECTED)
-                    .map(MemberState::member)
-                    .toList();
-        }
-
-        private String tables() {
-            List<String> lines = new ArrayList<>();
-            for (SimulatedNode node : simulation.living()) {
-                lines.add(node.id() + ": "
-                        + node.core().memberStates().values().stream()
-                                .map(memberState -> memberState.member() + " " + memberState.state() + "@"
-                                        + memberState.incarnation())
-                                .toList());
-            }
-            return String.join("\n", lines);
         }
 
         @Override
@@ -210,13 +190,18 @@ class MembershipStormTest {
             MemberState before = seen.put(node.id() + " of " + now.member().name(), now);
             check(now.member().compareTo(node.id()) != 0, node, "a node is not its own peer", changed);
             check(java.util.Objects.equals(before, changed.before()), node, "a change tells what it replaces", changed);
-            if (before != null && !now.supersedes(before) && !isWithdrawal(node, before, now)) {
+            Coverage.countIf(before != null, Check.LATER_STATE_SUPERSEDES);
+            if (before != null
+                    && !now.supersedes(before)
+                    && !Exemption.ACCUSATION_IS_WITHDRAWN.appliesIf(isWithdrawal(node, before, now))) {
                 throw new AssertionError(node.id() + " went back from " + before + " to " + now);
             }
             boolean sameRun = before != null && before.member().equals(now.member());
             if (now.state() == MemberStatus.FAILED) {
+                Coverage.count(Check.FAILURE_FOLLOWS_SUSPICION);
                 check(sameRun && before.state() == MemberStatus.SUSPECTED, node, "who fails was suspected", changed);
             }
+            Coverage.countIf(now.state() == MemberStatus.LEFT, Check.LEAVE_IS_FINAL);
             if (sameRun && before.state() == MemberStatus.LEFT) {
                 throw new AssertionError(node.id() + " saw a life after a goodbye: " + changed);
             }

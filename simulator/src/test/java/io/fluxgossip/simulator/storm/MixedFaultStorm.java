@@ -6,13 +6,14 @@ import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.model.internal.NodeConfig;
-import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.simulator.Invariants;
 import io.fluxgossip.simulator.ReplicaDump;
 import io.fluxgossip.simulator.SimulatedNode;
 import io.fluxgossip.simulator.Simulation;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +53,13 @@ public final class MixedFaultStorm implements LongConsumer {
 
     /** More than a heap budget is charged for any entry, including its share of the reserve. */
     private static final int HEAP_PER_ENTRY = 400;
+
+    enum Check {
+        AGREEMENT,
+        NO_ENTRIES_WHEN_EQUAL,
+        TOMBSTONES_ARE_PURGED,
+        CONVERGENCE_AFTER_A_REFUSAL
+    }
 
     private final Set<Fault> allowed;
     private final Consumer<String> tracer;
@@ -138,7 +147,6 @@ public final class MixedFaultStorm implements LongConsumer {
             boolean skewed = faults.contains(Fault.SKEW) || faults.contains(Fault.STEPS);
             invariants.allow(skewed ? LONGEST_SKEW : Duration.ZERO, Duration.ofSeconds(60));
             invariants.checkUnchangedEvery(64);
-            invariants.beStrict();
         }
 
         private void setUpTopics() {
@@ -209,9 +217,7 @@ public final class MixedFaultStorm implements LongConsumer {
             if (random.nextBoolean()) {
                 simulation.heal();
             } else {
-                simulation.partition(List.of(simulation.names().stream()
-                        .filter(name -> random.nextBoolean())
-                        .toList()));
+                StormMembers.partition(simulation, random);
             }
         }
 
@@ -404,13 +410,20 @@ public final class MixedFaultStorm implements LongConsumer {
 
         private void endFaultsAndConverge() {
             endFaults();
-            await(this::isOneMembership, ONE_MEMBERSHIP, "not one membership", this::tables);
+            await(
+                    () -> StormMembers.areKnownToAll(simulation),
+                    ONE_MEMBERSHIP,
+                    "not one membership",
+                    () -> StormMembers.tables(simulation));
+            Coverage.countIf(hasFullNode(), Check.CONVERGENCE_AFTER_A_REFUSAL);
             makeRoom();
             await(this::isEqual, EQUAL, "not equal", this::states);
             invariants.checkNoResurrection(simulation.living());
             checkIdleState();
             simulation.living().forEach(invariants::checkChangesMatchState);
-            check(isOneMembership(), "one membership did not last:\n" + tables());
+            check(
+                    StormMembers.areKnownToAll(simulation),
+                    "one membership did not last:\n" + StormMembers.tables(simulation));
             await(this::isEqual, EQUAL, "they did not stay equal", this::states);
         }
 
@@ -426,7 +439,7 @@ public final class MixedFaultStorm implements LongConsumer {
             for (SimulatedNode node : simulation.living()) {
                 check(
                         node.core().memberStates().size() == simulation.living().size(),
-                        "members are remembered too long at " + node.id() + ":\n" + tables());
+                        "members are remembered too long at " + node.id() + ":\n" + StormMembers.tables(simulation));
                 topics.stream()
                         .filter(topic -> node.core().isOpen(topic.name()))
                         .forEach(topic -> checkPurged(node, topic));
@@ -435,11 +448,15 @@ public final class MixedFaultStorm implements LongConsumer {
 
         private void checkNoEntriesSent(String topic, long sent) {
             boolean streams = topics.stream().anyMatch(drawn -> drawn.name().equals(topic) && drawn.streamsAlways());
-            check(sent == 0 || streams, sent + " entries of " + topic + " are told though all are equal");
+            Coverage.countIf(!streams, Check.NO_ENTRIES_WHEN_EQUAL);
+            check(
+                    sent == 0 || Exemption.FULL_STATE_IN_EACH_ROUND.appliesIf(streams),
+                    sent + " entries of " + topic + " are told though all are equal");
         }
 
         private void checkPurged(SimulatedNode node, RandomTopic topic) {
             Replica replica = node.replica(topic.name());
+            Coverage.countIf(faults.contains(Fault.SHORT_MEMORY), Check.TOMBSTONES_ARE_PURGED);
             check(
                     !faults.contains(Fault.SHORT_MEMORY) || replica.tombstones() == 0,
                     "deletes are remembered too long: " + ReplicaDump.of(node, topic.name()));
@@ -458,6 +475,12 @@ public final class MixedFaultStorm implements LongConsumer {
             simulation.heal();
         }
 
+        private boolean hasFullNode() {
+            return simulation.living().stream()
+                    .flatMap(node -> node.core().topics().stream().map(node::replica))
+                    .anyMatch(replica -> replica.capacity().hasRefusedForRoom());
+        }
+
         /** Deletes keys until every node has room for the rest. */
         private void makeRoom() {
             for (RandomTopic topic : topics) {
@@ -473,35 +496,24 @@ public final class MixedFaultStorm implements LongConsumer {
             }
         }
 
-        private void await(
-                BooleanSupplier condition, Duration atMost, String complaint, java.util.function.Supplier<String> now) {
+        private void await(BooleanSupplier condition, Duration atMost, String complaint, Supplier<String> now) {
             Duration begin = simulation.time();
             boolean holds = condition.getAsBoolean();
             while (!holds && simulation.time().minus(begin).compareTo(atMost) < 0) {
                 simulation.advance(Duration.ofMillis(200));
                 holds = condition.getAsBoolean();
             }
-            observer.took(complaint, simulation.time().minus(begin));
             if (!holds) {
                 throw new AssertionError(complaint + " after " + atMost + " of calm:\n" + now.get());
             }
         }
 
-        private boolean isOneMembership() {
-            List<NodeId> living =
-                    simulation.living().stream().map(SimulatedNode::id).sorted().toList();
-            return simulation.living().stream().allMatch(node -> present(node).equals(living));
-        }
-
-        private static List<NodeId> present(SimulatedNode node) {
-            return node.core().memberStates().values().stream()
-                    .filter(MemberState::isPresent)
-                    .map(MemberState::member)
-                    .toList();
-        }
-
         private boolean isEqual() {
-            return states().isEmpty();
+            return topicNames().allMatch(this::isEqual);
+        }
+
+        private Stream<String> topicNames() {
+            return Stream.concat(topics.stream().map(RandomTopic::name), Stream.of(Rights.MODES));
         }
 
         private boolean isEqual(String topic) {
@@ -513,16 +525,8 @@ public final class MixedFaultStorm implements LongConsumer {
                     <= 1;
         }
 
-        private String tables() {
-            List<String> lines = new ArrayList<>();
-            for (SimulatedNode node : simulation.living()) {
-                lines.add(node.id() + ": " + node.core().memberStates().values());
-            }
-            return String.join("\n", lines);
-        }
-
         private String states() {
-            return Stream.concat(topics.stream().map(RandomTopic::name), Stream.of(Rights.MODES))
+            return topicNames()
                     .filter(topic -> !isEqual(topic))
                     .map(observer::states)
                     .collect(Collectors.joining("\n"));

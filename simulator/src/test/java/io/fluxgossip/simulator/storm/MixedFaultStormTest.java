@@ -1,7 +1,10 @@
 package io.fluxgossip.simulator.storm;
 
+import io.fluxgossip.simulator.Invariants;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +19,8 @@ class MixedFaultStormTest {
 
     @Test
     void invariantsHoldUnderAllFaultsAndReplicasConvergeAfterwards() {
-        StormSeeds.each("tempest", SEEDS, new MixedFaultStorm(Fault.allowed(), StormSeeds.trace())::run);
+        List<?> checks = Stream.concat(Stream.of(Invariants.Check.values()), Stream.of(MixedFaultStorm.Check.values()))
+                .toList();
+        StormSeeds.each("tempest", SEEDS, checks, new MixedFaultStorm(Fault.allowed(), StormSeeds.trace())::run);
     }
 }

@@ -12,6 +12,7 @@ import io.fluxgossip.simulator.NodeNames;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.Simulation;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.StormSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +28,16 @@ import org.junit.jupiter.api.Test;
 @Tag("storm")
 class ProxyStormTest {
 
+    /** The faults after which no member may have failed. */
+    private enum Check {
+        REFUSALS_OR_RESETS,
+        ONLY_DIALS_OUT,
+        PAUSE
+    }
+
     @Test
     void runningMemberIsNeverReportedAsFailed() {
-        StormSeeds.each("storm of proxies", 100, seed -> new Run(seed).run());
+        StormSeeds.each("storm of proxies", 100, List.of(Check.values()), seed -> new Run(seed).run());
     }
 
     private static final class Run implements Observer {
@@ -65,29 +73,31 @@ class ProxyStormTest {
                     .as("a write after a quiet minute arrives at once")
                     .isTrue();
             for (int i = 0; i < 4; i++) {
-                String fault = fault(random.nextInt(isBehindNat ? 2 : 3));
+                Check check = Check.values()[random.nextInt(isBehindNat ? 2 : 3)];
+                String fault = fault(check);
                 simulation.advance(ofSeconds(50));
                 assertThat(failures).as("failures after " + fault).isEmpty();
+                Coverage.count(check);
             }
             simulation.crash(names.get(1));
             simulation.advance(ofSeconds(names.size() < 9 ? 7 : 10));
             assertThat(failures).hasSize(names.size() - 1).containsOnly(names.get(1));
         }
 
-        private String fault(int kind) {
+        private String fault(Check kind) {
             String one = names.get(random.nextInt(names.size()));
             boolean isRefused = random.nextBoolean();
             return switch (kind) {
-                case 0 -> {
+                case REFUSALS_OR_RESETS -> {
                     Duration outage = ofSeconds(random.nextInt(1, 5));
                     names.forEach(name -> simulation.blockInbound(name, outage, isRefused));
                     yield (isRefused ? "refusals for " : "resets for ") + outage;
                 }
-                case 1 -> {
+                case ONLY_DIALS_OUT -> {
                     simulation.blockInbound(one, ofSeconds(40), isRefused);
                     yield one + " only dialled out";
                 }
-                default -> {
+                case PAUSE -> {
                     simulation.pause(one, ofSeconds(15));
                     yield "a pause of " + one;
                 }

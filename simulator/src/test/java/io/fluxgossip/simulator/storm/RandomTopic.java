@@ -71,7 +71,7 @@ final class RandomTopic {
     TopicConfig config() {
         return TopicConfig.of(name)
                 .withMode(mode())
-                .withDissemination(dissemination())
+                .withDissemination(dissemination(random))
                 .withReconciliation(reconciliation())
                 .withTombstoneTtl(tombstoneTtl)
                 .withPartial(true)
@@ -95,7 +95,7 @@ final class RandomTopic {
     Mode mode() {
         Duration interval = LONGEST_INTERVAL.dividedBy(random.nextInt(1, 5));
         Duration window = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(300) : 0);
-        Dissemination by = dissemination();
+        Dissemination by = dissemination(random);
         return switch (random.nextInt(6)) {
             case 0 -> Mode.adaptive(Duration.ofMillis(random.nextInt(1, 300))).repairEvery(interval);
             case 1 -> Mode.sync(window).repairEvery(interval).by(by);
@@ -104,7 +104,7 @@ final class RandomTopic {
         };
     }
 
-    private Dissemination dissemination() {
+    static Dissemination dissemination(SplittableRandom random) {
         return switch (random.nextInt(8)) {
             case 0 -> Dissemination.direct();
             case 1 -> Dissemination.flood(Topology.ring());

@@ -13,14 +13,14 @@ import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.ReplicaDump;
 import io.fluxgossip.simulator.SimulatedNode;
-import java.time.Duration;
+import io.fluxgossip.storm.Coverage;
+import io.fluxgossip.storm.Exemption;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -31,11 +31,10 @@ final class StormObserver implements Observer {
 
     private final Invariants invariants;
     private final Map<NodeId, SimulatedNode> nodesById = new HashMap<>();
-    private final Map<String, Duration> took = new TreeMap<>();
 
     private final Map<String, Integer> entriesSent = new HashMap<>();
 
-    /** Closed topics. A node that has closed a topic may still count towards its agreement until the topic changes. */
+    /** Closed topics. */
     private final Set<Closed> closed = new HashSet<>();
 
     private record Closed(NodeId by, String topic) {}
@@ -87,14 +86,6 @@ final class StormObserver implements Observer {
         entriesSent.merge(topic, delta.entryCount(), Integer::sum);
     }
 
-    void took(String what, Duration time) {
-        took.put(what, time);
-    }
-
-    Map<String, Duration> took() {
-        return took;
-    }
-
     @Override
     public void wrote(NodeView node, String topic, Entry entry) {
         invariants.wrote(node, topic, entry);
@@ -133,7 +124,12 @@ final class StormObserver implements Observer {
                 .filter(Objects::nonNull)
                 .filter(member -> !holds(member, node, agreed.topic()))
                 .toList();
-        if (agreed.members() - others.size() < agreed.holding()) {
+        Coverage.countIf(agreed.holding() > 1, MixedFaultStorm.Check.AGREEMENT);
+        long closers = others.stream()
+                .filter(other -> closed.contains(new Closed(other.id(), agreed.topic())))
+                .count();
+        long excess = agreed.holding() - (agreed.members() - others.size());
+        if (excess > 0 && !Exemption.MEMBER_HAS_CLOSED_THE_TOPIC.appliesIf(excess <= closers)) {
             throw new AssertionError(agreed.holding() + " of " + agreed.members() + " are said to hold "
                     + agreed.topic() + " as " + node.id() + " " + ReplicaDump.of(node, agreed.topic())
                     + ", and these do not: "
@@ -147,7 +143,7 @@ final class StormObserver implements Observer {
     }
 
     private boolean holds(SimulatedNode there, NodeView here, String topic) {
-        if (there == here || closed.contains(new Closed(there.id(), topic))) {
+        if (there == here) {
             return true;
         }
         if (!there.core().isOpen(topic)) {

@@ -3,12 +3,14 @@ package io.fluxgossip.simulator.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.simulator.Invariants;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +22,9 @@ class StormTest {
     @Test
     @Tag("storm")
     void invariantsHoldUnderFaultsAndReplicasConvergeAfterwards() {
-        StormSeeds.each("storm", SEEDS, new CoreStorm(StormSeeds.trace())::run);
+        List<?> checks = Stream.concat(Stream.of(Invariants.Check.values()), Stream.of(CoreStorm.Check.values()))
+                .toList();
+        StormSeeds.each("storm", SEEDS, checks, new CoreStorm(StormSeeds.trace())::run);
     }
 
     @Test
