@@ -12,6 +12,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.fixtures.LockingStorage;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.testing.MemoryStorage;
@@ -82,6 +83,22 @@ class StopsAndRestartsTest {
                 .isInstanceOf(NotHandedOverException.class)
                 .hasMessageContaining("last copy of the topics [orders]");
         node.close();
+    }
+
+    @Test
+    void closeReportsALossAlsoWhileASlowJournalIsStillClosing() {
+        LockingStorage slow = new LockingStorage(disks);
+        GossipNode node = cluster.add("n3", spec -> spec.storage(slow));
+        Topic<String, String> orders = cluster.topics(SPEC).getLast();
+        cluster.advance(ofSeconds(30));
+        cluster.partition("n3");
+        orders.put("tea", "paid").block();
+        slow.latency(ofSeconds(1), cluster.scheduler());
+
+        assertThatThrownBy(node::close)
+                .isInstanceOf(NotHandedOverException.class)
+                .hasMessageContaining("last copy of the topics [orders]");
+        assertThat(slow.isInUse("n3")).isTrue();
     }
 
     @ParameterizedTest
