@@ -72,6 +72,9 @@ final class MissingWrite {
     /** The number of requests in the present wait. */
     private int requests;
 
+    /** Whether the last request went to a peer that is no holder. */
+    private boolean hasAskedStandIn;
+
     private State state = State.AWAITING_PUSH;
     private long deadlineMillis;
 
@@ -93,6 +96,10 @@ final class MissingWrite {
 
     int requests() {
         return requests;
+    }
+
+    boolean hasAskedStandIn() {
+        return hasAskedStandIn;
     }
 
     void enter(State next, long untilMillis) {
@@ -133,11 +140,12 @@ final class MissingWrite {
     /** Records a request. One to a peer that is no holder stands in for all of them. */
     void onRequested(NodeId peer, long retryMillis) {
         requests++;
-        if (holders.containsKey(peer)) {
+        hasAskedStandIn = !holders.containsKey(peer);
+        if (hasAskedStandIn) {
+            holders.replaceAll((silent, holder) -> holder.asked(true));
+        } else {
             holders.computeIfPresent(
                     peer, (same, holder) -> holder.evidence == Evidence.GUESSED ? null : holder.asked(true));
-        } else {
-            holders.replaceAll((silent, holder) -> holder.asked(true));
         }
         enter(State.REQUESTED, retryMillis);
     }
