@@ -36,10 +36,10 @@ record Caller(NodeRun self, SplittableRandom random, LifecycleChecks checks) {
         return topic().update(leased(), value -> value == null ? null : value + "+");
     }
 
-    /** Leaves, and does so once more after a failure. Unlike {@code retry}, this subscribes before a cancellation. */
+    /** Leaves, and does so once more after a failure. With {@code retry}, an early cancellation would prevent both. */
     Mono<Void> leaveAndRetry() {
         Mono<Void> leave = checks.left(self, node().leave());
-        return leave.onErrorResume(_ -> leave);
+        return leave.doOnError(_ -> leave.onErrorComplete().subscribe());
     }
 
     String value() {

@@ -62,6 +62,8 @@ public final class Invariants implements Observer {
     /** A replica with an unchanged fingerprint is checked once in this number of events. */
     private int fullCheckEvery = 16;
 
+    private boolean isStrict;
+
     private final LongSupplier micros;
 
     /** Minimum lifetime of tombstones, by topic. Topics that are not listed keep them forever. */
@@ -144,6 +146,11 @@ public final class Invariants implements Observer {
         forwardStepsMicros += forward.toNanos() / 1_000;
     }
 
+    /** Forbids {@link Exemption#SUPERSEDED_VALUE_SEEMS_DELETED}. */
+    public void beStrict() {
+        isStrict = true;
+    }
+
     /** Checks unchanged replicas only once in this number of events, which speeds up runs with many restarts. */
     public void checkUnchangedEvery(int oneIn) {
         fullCheckEvery = oneIn;
@@ -208,7 +215,7 @@ public final class Invariants implements Observer {
             if (before != null && withValue(entry) == null) {
                 check(hasItsCause(topic, entry), node, Check.REMOVAL_HAS_ITS_CAUSE, update);
                 check(
-                        isDeletedOrExpired(topic, before, entry),
+                        isDeletedOrExpired(topic, before, entry) || maySeemDeleted(topic, before),
                         node,
                         Check.REMOVED_VALUE_IS_DELETED_OR_EXPIRED,
                         update);
@@ -253,6 +260,12 @@ public final class Invariants implements Observer {
         return writes(topic).byKey.getOrDefault(value.key(), List.of()).stream()
                 .anyMatch(written ->
                         !isLater(value, written.entry()) && (written.entry().isTombstone() || isExpired(written)));
+    }
+
+    private boolean maySeemDeleted(String topic, Entry value) {
+        Written winner = Objects.requireNonNull(writes(topic).winners.get(value.key()));
+        return Exemption.SUPERSEDED_VALUE_SEEMS_DELETED.appliesIf(
+                !isStrict && isLater(winner.entry(), value) && mayBePurged(topic, value));
     }
 
     private boolean isExpired(Written written) {

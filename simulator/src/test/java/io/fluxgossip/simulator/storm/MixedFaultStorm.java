@@ -147,6 +147,7 @@ public final class MixedFaultStorm implements LongConsumer {
             boolean skewed = faults.contains(Fault.SKEW) || faults.contains(Fault.STEPS);
             invariants.allow(skewed ? LONGEST_SKEW : Duration.ZERO, Duration.ofSeconds(60));
             invariants.checkUnchangedEvery(64);
+            invariants.beStrict();
         }
 
         private void setUpTopics() {
