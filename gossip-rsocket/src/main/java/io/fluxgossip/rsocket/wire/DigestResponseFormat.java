@@ -14,8 +14,10 @@ import io.fluxgossip.protocol.message.DigestResponse.Sketched;
 import io.fluxgossip.protocol.message.Occupancy;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,9 @@ final class DigestResponseFormat {
     // Fields of Proof
     private static final int PROOF_UNPROVEN = 1 << Tags.SHIFT | Tags.LENGTH;
     private static final int PROOF_RETIRED = 2 << Tags.SHIFT | Tags.LENGTH;
+
+    /** The place of each retired origin in the order of retirement, from 1. Absent if the runs are in that order. */
+    private static final int PROOF_RETIREMENT_PLACES = 3 << Tags.SHIFT | Tags.VARINT;
 
     // Fields of Occupancy
     private static final int OCCUPANCY_KEYS = 1 << Tags.SHIFT | Tags.VARINT;
@@ -232,21 +237,46 @@ final class DigestResponseFormat {
         return topic -> new Equal(topic, finalState, finalHolders);
     }
 
+    /** Older versions refuse a frame whose runs are not ordered by origin, so the order of retirement is apart. */
     private static void writeProof(DigestResponse.Proof proof, FieldWriter out) {
         RunFormat.writeAll(PROOF_UNPROVEN, proof.unproven(), out);
-        proof.retired().forEach(run -> out.nested(PROOF_RETIRED, run, RunFormat::write));
+        List<Run> retired = proof.retired();
+        List<Integer> indexes = indexesInOrderOf(retired, Comparator.comparing(Run::origin));
+        List<Run> byOrigin = indexes.stream().map(retired::get).toList();
+        byOrigin.forEach(run -> out.nested(PROOF_RETIRED, run, RunFormat::write));
+        if (!byOrigin.equals(retired)) {
+            indexes.forEach(index -> out.number(PROOF_RETIREMENT_PLACES, index + 1L));
+        }
+    }
+
+    private static <T> List<Integer> indexesInOrderOf(List<T> items, Comparator<T> order) {
+        return IntStream.range(0, items.size())
+                .boxed()
+                .sorted(Comparator.comparing(items::get, order))
+                .toList();
     }
 
     private static Function<String, DigestResponse> readProof(FieldReader in) {
         List<Run> unproven = new ArrayList<>();
         List<Run> retired = new ArrayList<>();
+        List<Integer> places = new ArrayList<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case PROOF_UNPROVEN -> unproven.add(in.nested(RunFormat::read));
                 case PROOF_RETIRED -> retired.add(in.nested(RunFormat::read));
+                case PROOF_RETIREMENT_PLACES -> places.add(in.intNumber("place of retirement"));
                 default -> in.skip(tag);
             }
         }
-        return topic -> new DigestResponse.Proof(topic, new Delta(unproven), retired);
+        if (!places.isEmpty() && places.size() != retired.size()) {
+            throw new IllegalArgumentException(
+                    "there are " + places.size() + " places for " + retired.size() + " retired origins");
+        }
+        List<Run> oldestFirst = places.isEmpty()
+                ? retired
+                : indexesInOrderOf(places, Comparator.<Integer>naturalOrder()).stream()
+                        .map(retired::get)
+                        .toList();
+        return topic -> new DigestResponse.Proof(topic, new Delta(unproven), oldestFirst);
     }
 }

@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.Delta;
+import io.fluxgossip.protocol.message.DigestResponse;
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +46,26 @@ class FrameRoundTripTest {
                 buffer.release();
             }
         });
+    }
+
+    @Test
+    void retiredOriginsAreSentByOriginAsOlderVersionsRequireAndReadOldestFirst() throws IOException {
+        List<Run> oldestFirst = Stream.of("b", "c", "a")
+                .map(name -> new Run(new NodeId(name, 1), 0, 5, List.of()))
+                .toList();
+        Frame frame =
+                new Frame.Tell(new Message.Answer(List.of(new DigestResponse.Proof("t", Delta.EMPTY, oldestFirst))));
+
+        byte[] bytes = Wire.bytes(frame);
+
+        assertThat(Proto.Envelope.parseFrom(bytes)
+                        .getAnswer()
+                        .getResponses(0)
+                        .getProof()
+                        .getRetiredList())
+                .map(Proto.Run::getName)
+                .containsExactly("a", "b", "c");
+        assertThat(Wire.frame(bytes)).isEqualTo(frame);
     }
 
     /** The reader's array still holds the rest of the whole frame, which would complete the truncated one. */

@@ -102,7 +102,7 @@ final class RandomValues {
 
     DigestResponse response() {
         return switch (random.nextInt(9)) {
-            case 8 -> new DigestResponse.Proof(topic(), delta(), delta().runs());
+            case 8 -> new DigestResponse.Proof(topic(), delta(), delta().runs().reversed());
             case 7 -> new DigestResponse.Listed(topic(), key(), hashed(), state());
             case 6 -> new DigestResponse.Sketched(topic(), key(), smallNumber(), symbols(), state());
             case 5 -> new DigestResponse.Found(topic(), delta(), flag());
