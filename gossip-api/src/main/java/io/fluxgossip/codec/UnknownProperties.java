@@ -74,7 +74,7 @@ final class UnknownProperties {
     }
 
     private void carryOver() {
-        Map<Object, List<Properties>> knownBySource = new IdentityHashMap<>();
+        IdentityHashMap<Object, List<Properties>> knownBySource = new IdentityHashMap<>();
         known.sources()
                 .forEach((part, source) -> knownBySource
                         .computeIfAbsent(source, _ -> new ArrayList<>())
@@ -98,7 +98,7 @@ final class UnknownProperties {
     }
 
     /** Gives the instances that the update has kept unchanged their properties, wherever they are now. */
-    private void pairInstances(Object tree, Map<Object, List<Properties>> knownBySource) {
+    private void pairInstances(Object tree, IdentityHashMap<Object, List<Properties>> knownBySource) {
         JsonTree.objectsOf(tree).forEach(part -> {
             List<Properties> same = knownBySource.getOrDefault(updated.sources().get(part), List.of());
             if (same.size() == 1 && JsonTree.contentOf(same.getFirst()).equals(JsonTree.contentOf(part))) {
