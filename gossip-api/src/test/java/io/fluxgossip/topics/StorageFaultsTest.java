@@ -161,29 +161,6 @@ class StorageFaultsTest {
         assertThat(crashAndRestart(node -> node).topic(spec).snapshot()).isEqualTo(written);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void fullDiskStoresAllDeletesAndLaterTheValuesOfOtherNodes(boolean getsRoom) {
-        Topic<String, String> own = cluster.node("n1").topic(SPEC);
-        Topic<String, String> other = cluster.add("n2").topic(SPEC);
-        cluster.await(other.putAll(Map.of("a", "on", "b", "on", "c", "on")));
-        cluster.advance(Duration.ofSeconds(3));
-        disk.full("n1", true);
-
-        cluster.await(other.put("new", "on").then(other.remove("a")));
-        cluster.advance(Duration.ofSeconds(3));
-        assertThat(own.keys()).containsOnly("b", "c", "new");
-        cluster.await(own.remove("b"));
-        disk.full("n1", !getsRoom);
-        cluster.advance(Duration.ofSeconds(3));
-        cluster.crash("n2");
-        disk.crash("n1");
-        cluster.crash("n1");
-
-        assertThat(cluster.restart("n1").topic(SPEC).keys())
-                .containsExactlyInAnyOrderElementsOf(getsRoom ? List.of("c", "new") : List.of("c"));
-    }
-
     @Test
     void topicThatCouldNotBeReadIsNotRewritten() {
         filled(SPEC);

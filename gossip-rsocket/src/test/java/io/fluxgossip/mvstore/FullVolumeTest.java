@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
@@ -19,7 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +38,7 @@ class FullVolumeTest {
             TopicSpec.of("keys", Codec.utf8(), Codec.utf8()).durable();
 
     @ParameterizedTest
-    @ValueSource(strings = {"values", "values of a peer", "log", "log and values of a peer"})
+    @ValueSource(strings = {"values", "values after a bulk load", "log"})
     void deletesAreStoredOnAVolumeThatIsFullOf(String filling, @TempDir Path volume) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "unshare",
@@ -56,29 +56,19 @@ class FullVolumeTest {
         assertThat(process.waitFor()).as("%s", output).isZero();
     }
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) {
         Path volume = Path.of(arguments[0]);
         RSocketGossip shop = RSocketGossip.cluster("shop").storage(MvStorage.in(volume));
-        try (GossipNode node = shop.startNow(LIMIT);
-                GossipNode peer = RSocketGossip.cluster("shop")
-                        .seeds(Seeds.fixed(node.address()))
-                        .startNow(LIMIT)) {
+        try (GossipNode node = shop.startNow(LIMIT)) {
             Topic<String, String> keys = node.topic(KEYS);
-            keys.putAll(Flux.range(0, 100).map(i -> Map.entry("k" + i, "v"))).block(LIMIT);
-            if (arguments[1].startsWith("log")) {
-                fill(volume);
-            }
-            if (arguments[1].endsWith("peer")) {
-                receiveValues(node, peer, arguments[1].startsWith("log") ? 1_000 : 7_500);
-            }
-            if (arguments[1].startsWith("log")) {
+            String value = "v".repeat(arguments[1].equals("values after a bulk load") ? 5_000 : 1);
+            keys.putAll(IntStream.range(0, 100).boxed().collect(Collectors.toMap(i -> "k" + i, _ -> value)))
+                    .block(LIMIT);
+            if (arguments[1].equals("log")) {
                 revokeBesideAFullLog(keys, volume);
             } else {
                 freeTheVolumeByDeletes(keys);
             }
-            node.dispose();
-            peer.dispose();
-            node.onDispose().block(LIMIT);
         }
         try (GossipNode node = shop.startNow(LIMIT)) {
             assertThat(node.topic(KEYS).keys()).isNotEmpty().doesNotContain("k0", "k49");
@@ -88,17 +78,6 @@ class FullVolumeTest {
     private static void fill(Path volume) {
         assertThatThrownBy(() -> Files.write(volume.resolve("application.log"), new byte[8 << 20]))
                 .isInstanceOf(IOException.class);
-    }
-
-    private static void receiveValues(GossipNode node, GossipNode peer, int count) {
-        Topic<String, String> keys = peer.topic(TopicSpec.of("keys", Codec.utf8(), Codec.utf8()));
-        keys.ready().block(LIMIT);
-        Flux.range(0, count)
-                .window(50)
-                .concatMap(numbers -> keys.putAll(numbers.map(i -> Map.entry("p" + i, "x".repeat(1_000))))
-                        .then(Mono.delay(Duration.ofMillis(50))))
-                .blockLast(LIMIT);
-        Await.until("the values have arrived", () -> node.topic(KEYS).size() == 100 + count);
     }
 
     private static Mono<Boolean> succeeds(Mono<?> write) {

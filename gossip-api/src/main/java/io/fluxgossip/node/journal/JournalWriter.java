@@ -313,10 +313,7 @@ public final class JournalWriter {
         if (failure == null && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
-        // The batch that completes a copy must have all, since the older generations are deleted after it.
-        if (changeCursor.setDiskFull(!checkRoom() && copyCompletedByBatch() == null)) {
-            writtenFingerprint = null;
-        }
+        checkRoom();
         totalBytes = journalBytes();
         gate.setClosed(needsBackpressure());
         if (phase != Phase.IDLE || !hasPendingWork()) {
@@ -528,7 +525,6 @@ public final class JournalWriter {
                 nextWriteMillis = 0;
                 if (piece.last()) {
                     copy = new Copy.Rewritten(rewriting.generation);
-                    changeCursor.onCopyStored(rewriting.cursor);
                 }
                 writeIfDue();
             });
