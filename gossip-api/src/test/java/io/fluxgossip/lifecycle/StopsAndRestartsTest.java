@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,6 +194,23 @@ class StopsAndRestartsTest {
 
         assertThat(cluster.await(copy.ready().then(Mono.fromSupplier(copy::size))))
                 .isOne();
+    }
+
+    @Test
+    void seedThatHasStartedLateCausesNoFurtherLookups() {
+        AtomicInteger lookups = new AtomicInteger();
+        Address first = cluster.node("n1").address();
+        List<Address> listed = List.of(first, new Address("late", first.port()));
+        cluster.add("early", node -> node.seeds(Seeds.lookedUp("seeds", Mono.just(listed).doOnNext(_ -> lookups.incrementAndGet()))));
+        cluster.advance(ofSeconds(31));
+        assertThat(lookups).as("lookups while the seed is down").hasValueGreaterThan(5);
+        cluster.add("late");
+        cluster.advance(ofMinutes(1));
+
+        lookups.set(0);
+        cluster.advance(ofMinutes(5));
+
+        assertThat(lookups).hasValue(10);
     }
 
     @Test
