@@ -94,10 +94,10 @@ public final class Holders {
 
     /** Called before {@link #onMembersChanged} forgets what a member has said. */
     void onDeparted(NodeId member) {
-        if (lacks(member)) {
-            departedWithout.add(member.name());
-        } else {
+        if (mayHold(member)) {
             departedWithout.remove(member.name());
+        } else {
+            departedWithout.add(member.name());
         }
     }
 

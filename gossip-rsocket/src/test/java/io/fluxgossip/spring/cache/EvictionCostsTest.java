@@ -8,7 +8,7 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -44,8 +44,8 @@ class EvictionCostsTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             Cache cache = prices(cluster).getFirst();
             cache.put("tea", "2.50");
-            for (Function<String, ?> start : List.<Function<String, ?>>of(cluster::add, cluster::restart)) {
-                start.apply("job");
+            for (Consumer<String> start : List.<Consumer<String>>of(cluster::add, cluster::restart)) {
+                start.accept("job");
                 cluster.advance(ofSeconds(5));
                 cluster.crash("job");
                 cluster.runUntil(() -> cluster.node("n1").currentMembers().size() == 1);
