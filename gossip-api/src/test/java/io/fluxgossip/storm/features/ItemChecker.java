@@ -144,10 +144,6 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         return Objects.requireNonNull(effects.get(write));
     }
 
-    private Stream<Write> writesOf(String key) {
-        return writes.stream().filter(write -> write.key.equals(key) && !write.isRefused);
-    }
-
     private List<Write> carriers(String key, String item) {
         return writesOf(key)
                 .filter(write -> effect(write).carried.contains(item))
@@ -227,6 +223,11 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         return writesOf(write.key)
                 .filter(later -> !Collections.disjoint(effect(later).carried, effect(write).carried))
                 .reduce(write, (earlier, later) -> later);
+    }
+
+    @Override
+    boolean removes(Write later, Write earlier) {
+        return !Collections.disjoint(effect(later).removed, effect(earlier).carried);
     }
 
     @Override

@@ -46,6 +46,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     final List<Write> writes = new ArrayList<>();
     final Map<Instance, T> topics = new LinkedHashMap<>();
 
+    private final Map<String, List<Write>> byKey = new TreeMap<>();
     private final Map<Instance, Map<String, ?>> lastSeen = new HashMap<>();
     private final Map<Instance, List<Write>> lastShown = new HashMap<>();
     private final Map<Instance, Long> openedAt = new HashMap<>();
@@ -268,9 +269,36 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     name + ": subscriber sees a write undone",
                     () -> member + " emits " + key + "=" + value + ", which does not account for " + write);
         }
-        if (value != null) {
-            shownIn(member, key, value).forEach(write -> write.holders.putIfAbsent(member, world.now()));
+        List<Write> shown = value == null ? List.of() : shownIn(member, key, value);
+        checkReturnedOwners(member, key, shown);
+        shown.forEach(write -> write.holders.putIfAbsent(member, world.now()));
+    }
+
+    /** Of an owner that reconnects, only "the values that it still has are back". */
+    private void checkReturnedOwners(Instance member, String key, List<Write> shown) {
+        for (Write owned : writesOf(key).filter(write -> write.isOwned).toList()) {
+            long returnedAt = member.listedSince.getOrDefault(owned.writer.node.id().life(), Long.MIN_VALUE);
+            boolean wasHidden = owned.holders.getOrDefault(member, Long.MAX_VALUE) < returnedAt;
+            boolean wasRemoved = wasHidden && writesOf(key)
+                    .filter(later -> later.holders.getOrDefault(owned.writer, Long.MAX_VALUE) < returnedAt)
+                    .anyMatch(later -> later.writer.equals(owned.writer) && removes(later, owned));
+            if (wasRemoved && hasRoom(member)) {
+                world.check(
+                        !shown.contains(owned),
+                        name + ": removed value returns with its owner",
+                        () -> member + " shows " + owned);
+            }
         }
+    }
+
+    /** Whether a write takes away what another write of the same node has given to their key. */
+    boolean removes(Write later, Write earlier) {
+        return false;
+    }
+
+    /** Returns the writes to a key that were not refused, in the order of their calls. */
+    final Stream<Write> writesOf(String key) {
+        return byKey.getOrDefault(key, List.of()).stream().filter(write -> !write.isRefused);
     }
 
     final boolean isReady(Instance instance) {
@@ -322,6 +350,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     final void submit(Write write, Mono<Version> call) {
         Instance writer = write.writer;
         writes.add(write);
+        byKey.computeIfAbsent(write.key, key -> new ArrayList<>()).add(write);
         world.log(name + ": " + write);
         boolean mayWait = mayWriteAfterFetching(writer);
         call.subscribe(
@@ -491,6 +520,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     .filter(write -> write.holders.containsKey(member))
                     .forEach(write -> expect(member, write, "held write undone"));
         }
+        byKey.keySet().forEach(key -> checkReturnedOwners(member, key, lastShown.getOrDefault(member, List.of())));
         for (Write write : lastShown.getOrDefault(member, List.of())) {
             Supplier<String> message = () -> describe(member) + " with " + write;
             world.check(!write.isRefused, name + ": refused write applied", message);

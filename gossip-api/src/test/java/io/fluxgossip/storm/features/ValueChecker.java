@@ -124,7 +124,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         BooleanSupplier isImmediate = () -> world.now() == write.at && Objects.equals(before, topic.get(write.key));
         return topic.put(write.key, write.value, version == null ? Put.plain().ifAbsent() : Put.ifVersion(version))
                 .doOnNext(written -> world.check(
-                        holds || before == null || world.now() > write.at,
+                        holds || world.now() > write.at,
                         "values: condition ignored",
                         write::toString))
                 .doOnError(
@@ -160,6 +160,11 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     @Override
     boolean mayLeaveTombstone(Write write) {
         return write.value.isEmpty() || write.isOwned || write.lifetime > 0;
+    }
+
+    @Override
+    boolean removes(Write later, Write earlier) {
+        return earlier.isOlderThan(later);
     }
 
     @Override

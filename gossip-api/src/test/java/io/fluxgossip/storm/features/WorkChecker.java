@@ -256,6 +256,9 @@ final class WorkChecker implements Checker {
                     "work: runs twice",
                     () -> start + " while " + other);
         }
+        if (atLeast > 1 && isSplit) {
+            checkMajority(start);
+        }
         noteSplits();
         noteLackOfRoom();
         starts.stream()
@@ -271,6 +274,21 @@ final class WorkChecker implements Checker {
                     checkCursor(start, previous);
                 });
         starts.add(start);
+    }
+
+    /** With a majority, "the smaller side of a partition stops its work [...] before they take over". */
+    private void checkMajority(Start start) {
+        List<Start> others =
+                running().stream().filter(other -> other.row.equals(start.row)).toList();
+        // "Only a holder that is paused, or whose work is slow to stop, can overlap with its successor."
+        world.check(
+                others.stream().allMatch(other -> wasPausedLately(other) || wasPausedLately(start) || other.stoppedAt >= 0),
+                "work: runs twice despite a majority",
+                () -> start + " while " + others);
+    }
+
+    private boolean wasPausedLately(Start start) {
+        return start.instance.pausedUntil >= Math.max(0, world.now() - World.SPREAD);
     }
 
     /** Looks for a row of the manual's table that explains why the work was ended and is started again. */
