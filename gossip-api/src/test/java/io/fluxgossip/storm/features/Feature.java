@@ -78,7 +78,9 @@ enum Feature {
     /** The topic that is written during a leave has tens of thousands of keys. */
     LARGE_TOPIC(1),
     /** A message has room for a few entries, so that a catch-up takes many. */
-    TINY_MESSAGES(25);
+    TINY_MESSAGES(25),
+    /** Topics with steps, one of which is a mirror. */
+    ORDERED(15);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

@@ -68,7 +68,7 @@ public final class FeatureStorm implements LongConsumer {
         if (last == Phase.FAULTS || !recover(world, topics) || last == Phase.RECOVERY) {
             return;
         }
-        world.phase = Phase.IDLE;
+        world.beginIdlePhase();
         new IdleChecker(world, topics).check();
         world.checkers.forEach(Checker::settled);
         topics.forEach(TopicChecker::checkThatRoomIsUsed);
@@ -125,6 +125,9 @@ public final class FeatureStorm implements LongConsumer {
         }
         if (world.plan.has(Feature.TWO_INTERVALS) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new IntervalChecker(world));
+        }
+        if (world.plan.has(Feature.ORDERED) && !world.plan.has(Feature.BUDGETS)) {
+            world.checkers.add(new OrderChecker(world));
         }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));

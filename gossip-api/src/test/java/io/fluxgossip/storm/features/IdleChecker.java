@@ -186,7 +186,7 @@ final class IdleChecker {
                                                 .mode()
                                                 .interval())));
         Stream<Duration> intervals = Stream.concat(
-                Collections.nCopies(HIDDEN_TOPICS, Mode.DEFAULT_INTERVAL).stream(),
+                Collections.nCopies(HIDDEN_TOPICS + (world.plan.has(Feature.ORDERED) ? 1 : 0), Mode.DEFAULT_INTERVAL).stream(),
                 instance.topics.values().stream().map(topic -> topic.mode().interval()));
         // With a topology, async mode "takes one more exchange in each interval".
         Stream<Duration> visits = instance.topics.values().stream()

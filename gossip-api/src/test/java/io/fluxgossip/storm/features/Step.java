@@ -28,6 +28,7 @@ record Step(Action action, int node, int target, int amount) {
         WRITE_SET(12, Feature.SETS),
         WRITE_SIBLINGS(10, Feature.SIBLINGS),
         WRITE_MERGED(10, Feature.MERGE_FUNCTION),
+        WRITE_STEP(12, Feature.ORDERED),
         PUBLISH(10, Feature.EVENTS),
         SUBSCRIBE(3, Feature.EVENTS),
         WRITE_ROW(0),

@@ -365,8 +365,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 },
                 error -> {
                     world.log(name + ": " + write + " fails: " + error.getMessage());
-                    // "Only a write during which the disk fails is applied although it fails, and its error says so."
-                    write.isRefused = !String.valueOf(error.getMessage()).contains("was applied") && writer.isUp();
+                    write.isRefused = Write.isRefusal(error, writer);
                     boolean hasLimits = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS);
                     boolean isExpected =
                             error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;

@@ -493,7 +493,8 @@ final class WorkChecker implements Checker {
             long own = running().stream()
                     .filter(start -> start.instance.equals(instance))
                     .count();
-            Map<String, Integer> reported = instance.node.runningWork();
+            Map<String, Integer> reported = new HashMap<>(instance.node.runningWork());
+            reported.remove(OrderChecker.SINGLETON);
             world.check(
                     reported.values().stream().mapToInt(rows -> rows).sum() == own,
                     "work: runningWork is wrong",

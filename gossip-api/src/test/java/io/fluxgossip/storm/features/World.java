@@ -1,5 +1,7 @@
 package io.fluxgossip.storm.features;
 
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -116,6 +118,7 @@ final class World implements AutoCloseable {
     private final Map<List<Integer>, Long> cutSince = new HashMap<>();
     private final List<Absence> absences = new ArrayList<>();
     private final Set<String> thinLines = new TreeSet<>();
+    private final Sinks.Empty<Void> settled = Sinks.empty();
     private boolean isLossy;
     private long cutAt = NEVER;
     private long splitAt = NEVER;
@@ -168,6 +171,16 @@ final class World implements AutoCloseable {
 
     boolean areFaultsOver() {
         return phase != FeatureStorm.Phase.FAULTS;
+    }
+
+    /** Completes when the cluster has recovered, before its idle traffic is measured. */
+    Mono<Void> settled() {
+        return settled.asMono();
+    }
+
+    void beginIdlePhase() {
+        phase = FeatureStorm.Phase.IDLE;
+        settled.tryEmitEmpty().orThrow();
     }
 
     private boolean isDelaying() {

@@ -53,6 +53,11 @@ final class Write {
         return isOnDisk || holders.keySet().stream().anyMatch(Instance::isUp);
     }
 
+    /** "Only a write during which the disk fails is applied although it fails, and its error says so." */
+    static boolean isRefusal(Throwable error, Instance writer) {
+        return !String.valueOf(error.getMessage()).contains("was applied") && writer.isUp();
+    }
+
     /** Whether both versions are known, and this one is lower. */
     boolean isOlderThan(Write other) {
         return version != null && other.version != null && version.compareTo(other.version) < 0;
