@@ -7,6 +7,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Checks that owned entries expire on all nodes when their owner is gone, without a delete message. */
 class OwnedTest {
@@ -53,6 +55,30 @@ class OwnedTest {
         assertThat(changes.get(changes.size() - 1))
                 .isInstanceOfSatisfying(
                         Change.Removed.class, gone -> assertThat(gone.cause()).isEqualTo(Change.Cause.OWNER_GONE));
+    }
+
+    @Test
+    void slowSubscriberSeesRemovalOfOwnedOrExpiringValueAsDeleted() {
+        put(3, "owned", Put.owned());
+        put(3, "expiring", Put.expiring(Duration.ofHours(1)));
+        List<Change<String, String>> changes = new ArrayList<>();
+        Duration handling = Duration.ofMinutes(1);
+        topics.get(0)
+                .changes()
+                .doOnNext(changes::add)
+                .concatMap(change -> Mono.delay(handling, cluster.scheduler()), 0)
+                .subscribe();
+        cluster.runUntil(() -> changes.contains(new Change.CaughtUp<String, String>()));
+
+        put(3, "owned", Put.plain());
+        topics.get(3).remove("owned").then(topics.get(3).remove("expiring")).block();
+        cluster.advance(handling.minusSeconds(10));
+        assertThat(Internals.replicaOf(topics.get(0)).dormantCount()).isEqualTo(2);
+        cluster.advance(handling.multipliedBy(2));
+
+        assertThat(changes.subList(3, changes.size()))
+                .map(change -> ((Change.Removed<String, String>) change).cause())
+                .containsExactly(Change.Cause.DELETED, Change.Cause.DELETED);
     }
 
     @Test

@@ -43,7 +43,7 @@ import reactor.core.publisher.Flux;
  */
 public final class ChangeStreams<K, V> {
 
-    private static final int MAX_DROPPED_VERSIONS = 1_024;
+    private static final int MAX_RECENT_REMOVALS = 1_024;
 
     private final Store store;
     private final EntryCodec<K, V> codec;
@@ -60,8 +60,16 @@ public final class ChangeStreams<K, V> {
      * The versions of the latest values that were <i>dropped</i>: removed because the other members had deleted them
      * and purged the tombstones. Subscribers receive this as the cause of the removal.
      */
-    private final Set<Version> droppedVersions =
-            Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_DROPPED_VERSIONS)));
+    private final Set<Version> droppedVersions = recentRemovals();
+
+    /**
+     * The hashes of the latest keys that have lost their value by a delete. Once the tombstone has lost its key,
+     * nothing else tells a subscriber that a value with an owner or a lifetime has not ended by itself.
+     */
+    private final Set<Long> deletedKeys = recentRemovals();
+
+    /** Whether a value with an owner or a lifetime has changed. Until then no subscriber needs {@link #deletedKeys}. */
+    private boolean hasChangedLease;
 
     /** @param afterWrites runs a task within the loop, after the queued writes to the topic */
     public ChangeStreams(Store store, EntryCodec<K, V> codec, LogBudget budget, Executor afterWrites) {
@@ -139,7 +147,18 @@ public final class ChangeStreams<K, V> {
             ChangeLog<Bytes, Entry> log, Predicate<? super K> isWanted, boolean updatesOnly) {
         return log.subscribers()
                 .flux(subscriber -> new ChangesSubscription<>(
-                        subscriber, log, store, codec, droppedVersions::contains, isWanted, updatesOnly));
+                        subscriber,
+                        log,
+                        store,
+                        codec,
+                        droppedVersions::contains,
+                        key -> deletedKeys.contains(key.longHash()),
+                        isWanted,
+                        updatesOnly));
+    }
+
+    private static <T> Set<T> recentRemovals() {
+        return Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_RECENT_REMOVALS)));
     }
 
     /** Emits the changes of the keys that a watch selects; see {@link Topic#changes(Watch)}. */
@@ -173,6 +192,23 @@ public final class ChangeStreams<K, V> {
         });
     }
 
+    private void noteRemoval(Update update) {
+        Entry previous = update.previous();
+        Entry entry = update.entry();
+        if (previous == null || !previous.isShown()) {
+            return;
+        }
+        hasChangedLease |= previous.lease() != null;
+        if (!hasChangedLease || (entry != null && entry.isShown())) {
+            return;
+        }
+        if (entry == null || entry.lease() == null) {
+            deletedKeys.add(update.key().longHash());
+        } else {
+            deletedKeys.remove(update.key().longHash());
+        }
+    }
+
     /** Notifies the subscribers of the changed keys. Called within the loop, when the store contains the changes. */
     public void changed(List<? extends KeyChange<Bytes, Entry>> changes) {
         for (int i = 0; i < changes.size(); i++) {
@@ -181,6 +217,9 @@ public final class ChangeStreams<K, V> {
                 droppedVersions.add(Objects.requireNonNull(update.previous()).version());
             }
             if (!allKeys.isUnused() || !partialLogs.isEmpty()) {
+                if (change instanceof Update update) {
+                    noteRemoval(update);
+                }
                 LoggedChange<Bytes, Entry> logged = new LoggedChange<>(change);
                 allKeys.appendSilently(logged);
                 partialLogs.append(logged);

@@ -23,6 +23,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
     private final Store store;
     private final EntryCodec<K, V> codec;
     private final Predicate<Version> isDropped;
+    private final Predicate<Bytes> isDeleted;
     private final Predicate<? super K> isWanted;
 
     /**
@@ -30,6 +31,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
      *
      * @param isDropped tests whether the value with a version was removed because the other members had deleted it and
      *     purged the tombstone
+     * @param isDeleted tests whether a key has lately lost its value by a delete
      * @param isWanted selects the keys, before any value is decoded
      * @param updatesOnly whether the subscriber skips the existing entries
      */
@@ -39,10 +41,12 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
             Store store,
             EntryCodec<K, V> codec,
             Predicate<Version> isDropped,
+            Predicate<Bytes> isDeleted,
             Predicate<? super K> isWanted,
             boolean updatesOnly) {
         super(subscriber, log, updatesOnly);
         this.isDropped = isDropped;
+        this.isDeleted = isDeleted;
         this.isWanted = isWanted;
         this.store = store;
         this.codec = codec;
@@ -97,7 +101,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
             return Change.Cause.DROPPED;
         }
         Lease lease = last.lease();
-        if (lease == null) {
+        if (lease == null || (last.isShown() && isDeleted.test(last.key()))) {
             return Change.Cause.DELETED;
         }
         boolean isOwnerGone =
