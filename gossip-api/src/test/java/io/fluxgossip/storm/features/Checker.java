@@ -1,7 +1,14 @@
 package io.fluxgossip.storm.features;
 
+import io.fluxgossip.NodeSpec;
+
 /** Uses one feature as an application would, and reports to {@link World#check} what contradicts the manual. */
 interface Checker {
+
+    /** Adds the settings that a member needs for this feature, before it starts. */
+    default NodeSpec configure(NodeSpec spec, String name) {
+        return spec;
+    }
 
     /** Opens topics and subscribes, when a node has started or is told to open the topics that it lacks. */
     default void open(Instance instance) {}

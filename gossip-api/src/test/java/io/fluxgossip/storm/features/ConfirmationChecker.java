@@ -87,7 +87,7 @@ final class ConfirmationChecker implements Checker {
                                     () -> ack + " of " + listed + ": " + held);
                             members.stream()
                                     .filter(member -> held.by().contains(member.name))
-                                    .forEach(member -> topic.confirmed(member, write, "confirmed but not held"));
+                                    .forEach(member -> checkReceipt(topic, member, write));
                         },
                         error -> {
                             // "A node whose other members have all failed [...] its acknowledged writes fail".
@@ -100,6 +100,17 @@ final class ConfirmationChecker implements Checker {
                                                     member.isUp() && topic.hasRoom(member) && !topic.isFull(member));
                             world.check(!mustSucceed, "ack: fails without a fault", () -> write + ": " + error);
                         });
+    }
+
+    /** A receipt also covers the earlier writes of the writer that are the last ones of their keys. */
+    private static void checkReceipt(TopicChecker<?> topic, Instance member, Write write) {
+        topic.confirmed(member, write, "confirmed but not held");
+        if (member.isUp() && topic.hasRoom(member) && !topic.isFull(member)) {
+            topic.writes.stream()
+                    .filter(earlier -> earlier.writer.equals(write.writer) && earlier.isOlderThan(write))
+                    .filter(earlier -> topic.writesOf(earlier.key).allMatch(other -> other.equals(earlier) || other.isOlderThan(earlier)))
+                    .forEach(earlier -> topic.expect(member, earlier, "confirmed but not held"));
+        }
     }
 
     private void await(TopicChecker<?> topic, Write write, Version version, Instance caller) {

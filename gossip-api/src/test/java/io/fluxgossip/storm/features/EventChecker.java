@@ -1,20 +1,24 @@
 package io.fluxgossip.storm.features;
 
+import reactor.core.Disposable;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.Event;
+import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
+import io.fluxgossip.To;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.model.GossipException;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -22,205 +26,338 @@ import reactor.core.publisher.Mono;
 /** Checks that each subscription receives or counts each event of a sender, once and in order. */
 final class EventChecker implements Checker {
 
-    /** Number of kept events of a sender from which further ones are packed. No value may change a message. */
-    private static final int PACK_FROM = Integer.getInteger("storm.packFrom", 1);
-
     private static final String NAME = "events";
+
+    /** Time for which members have to be connected, while an event is kept, so that all must have received it. */
+    private static final int CONNECTED = 15_000;
+
+    /** Time in which a node decides whether its clock was set or it was suspended. */
+    private static final int CLOCK_REVIEW = 10_000;
 
     private final World world;
     private final int keep;
-    private final Map<Instance, EventTopic<String>> topics = new LinkedHashMap<>();
-    private final Map<String, Sent> byPayload = new HashMap<>();
-    private final Map<Instance, List<Sent>> sent = new LinkedHashMap<>();
+    private final boolean hasMany;
+
+    /** Whether the topic is so small that events wait for room, and replace others before those expire. */
+    private final boolean isSmall;
+
+    private final List<Sender> senders = new ArrayList<>();
+    private final Map<Instance, Sender> latest = new LinkedHashMap<>();
     private final List<Subscription> subscriptions = new ArrayList<>();
+    private int payloads;
+
+    private enum Stream {
+        PLAIN,
+        SLOW,
+        /** Resumes after its handler has failed. */
+        RESUMING,
+        REPLAY
+    }
 
     /** An event with its position among those of its sender, from 0. */
-    private record Sent(Instance sender, int index, long at) {}
+    private record Sent(int index, long at, boolean isForAll) {
+        boolean isFor(Instance instance) {
+            return isForAll || instance.number == 1 || instance.number == 3;
+        }
+    }
+
+    /** The topic on one node, from its opening to its end. "Each opening is a new sender". */
+    private final class Sender {
+        final Instance instance;
+        final EventTopic<String> topic;
+        final List<Sent> sent = new ArrayList<>();
+        final Map<String, Sent> byPayload = new HashMap<>();
+        long closedAt = Long.MAX_VALUE;
+        boolean hasClosed;
+
+        Sender(Instance instance, EventTopic<String> topic) {
+            this.instance = instance;
+            this.topic = topic;
+        }
+
+        boolean isOpen() {
+            return instance.isUp() && closedAt == Long.MAX_VALUE;
+        }
+
+        /** Gives an event its place in the order, unless it has one. */
+        Sent accept(String payload, boolean isForAll) {
+            return byPayload.computeIfAbsent(payload, _ -> {
+                sent.add(new Sent(sent.size(), world.now(), isForAll));
+                return sent.getLast();
+            });
+        }
+    }
 
     EventChecker(World world) {
         this.world = world;
         this.keep = world.plan.has(Feature.SHORT_RETENTION) ? 20_000 : 30_000;
+        this.hasMany = world.plan.has(Feature.MANY_EVENTS);
+        this.isSmall = hasMany && world.plan.choose("small topic", 4) == 0;
     }
 
     @Override
     public void open(Instance instance) {
         if (world.shouldOpen(instance, NAME)) {
-            EventTopic<String> topic = instance.node.topic(
-                    world.configure(TopicSpec.events(NAME, Codec.utf8()).keep(ofMillis(keep)), instance));
-            Internals.replicaOf(topic).packedEvents().setThreshold(PACK_FROM);
-            topics.put(instance, topic);
-            instance.topics.put(NAME, topic);
-            subscriptions.add(new Subscription(instance, topic, 0));
+            EventSpec<String> spec = TopicSpec.events(NAME, Codec.utf8()).keep(ofMillis(keep));
+            spec = isSmall ? spec.maxBytes(1_000 + world.plan.choose("bytes of events", 7_000)) : spec;
+            Sender sender = new Sender(instance, instance.node.topic(world.configure(spec, instance)));
+            int packFrom = world.plan.has(Feature.UNPACKED_EVENTS) ? Integer.MAX_VALUE : 1;
+            Internals.replicaOf(sender.topic).packedEvents().setThreshold(packFrom);
+            senders.add(sender);
+            latest.put(instance, sender);
+            instance.topics.put(NAME, sender.topic);
+            subscriptions.add(new Subscription(sender, Stream.PLAIN));
         }
     }
 
     @Override
     public void perform(Step step, Instance instance) {
-        EventTopic<String> topic = topics.get(instance);
-        if (topic != null && step.action() == Action.SUBSCRIBE) {
-            subscriptions.add(new Subscription(instance, topic, step.amount() % 3));
-        } else if (topic != null && step.action() == Action.PUBLISH) {
-            IntStream.rangeClosed(0, step.amount() % 3).forEach(i -> publish(instance, topic));
+        Sender sender = latest.get(instance);
+        if (sender == null || !sender.isOpen()) {
+            return;
+        }
+        if (step.action() == Action.SUBSCRIBE) {
+            subscriptions.add(new Subscription(sender, Stream.values()[step.amount() % 4]));
+        } else if (step.action() == Action.PUBLISH && hasMany) {
+            publishMany(sender, step.amount() < 3 ? 1_200 : step.amount() / 2, step.target());
+        } else if (step.action() == Action.PUBLISH) {
+            IntStream.rangeClosed(0, step.amount() % 3).forEach(_ -> publish(sender, true));
+        } else if (step.action() == Action.REOPEN_EVENTS) {
+            sender.closedAt = world.now();
+            instance.topics.remove(NAME);
+            sender.topic.leave().onErrorComplete().subscribe(null, null, () -> sender.hasClosed = true);
         }
     }
 
-    private void publish(Instance sender, EventTopic<String> topic) {
-        // An event that waits for room has no certain place in the order, so a full node sends none.
-        if (world.plan.has(Feature.BUDGETS) && (topic.size() > 8 || sender.isHeapFull())) {
+    private void publishMany(Sender sender, int count, int variant) {
+        if (variant % 2 == 1 && !isSmall) {
+            List<String> batch = IntStream.range(0, count).mapToObj(_ -> nextPayload(sender)).toList();
+            batch.forEach(payload -> sender.accept(payload, true));
+            Disposable call = sender.topic.publishAll(Flux.fromIterable(batch)).subscribe(null, error -> onFailure(sender, error));
+            // The events of a later call could come between those of the batch.
+            world.advanceUntil(call::isDisposed, 2L * World.SPREAD);
             return;
         }
-        List<Sent> ofSender = sent.computeIfAbsent(sender, absent -> new ArrayList<>());
-        String payload = "e" + byPayload.size();
-        Sent event = new Sent(sender, ofSender.size(), world.now());
-        byPayload.put(payload, event);
-        ofSender.add(event);
-        topic.publish(payload)
-                .subscribe(null, error -> world.check(!sender.isUp(), "events: publish fails", error::toString));
+        // The call fails "if none of the names is known".
+        boolean knowsRecipient = sender.instance.listedSince.keySet().stream().anyMatch(id -> id.name().equals("n1"));
+        IntStream.range(0, count).forEach(_ -> publish(sender, variant != 2 || isSmall || !knowsRecipient));
+    }
+
+    private String nextPayload(Sender sender) {
+        return senders.indexOf(sender) + "/" + payloads++;
+    }
+
+    private void publish(Sender sender, boolean isForAll) {
+        // A node that is short of heap may fail to publish, and may drop its own events.
+        if (world.plan.has(Feature.BUDGETS) && (sender.topic.size() > 8 || sender.instance.isHeapFull())) {
+            return;
+        }
+        String payload = nextPayload(sender);
+        // An event that waits for room has no certain place in the order before it has been accepted.
+        if (!isSmall) {
+            sender.accept(payload, isForAll);
+        }
+        sender.topic
+                .publish(payload, isForAll ? To.all() : To.members("n1", "n3"))
+                .subscribe(_ -> sender.accept(payload, isForAll), error -> onFailure(sender, error));
+    }
+
+    private void onFailure(Sender sender, Throwable error) {
+        boolean isExpected = !sender.isOpen() || (isSmall && error instanceof GossipException);
+        world.check(isExpected, "events: publish fails", error::toString);
+    }
+
+    @Override
+    public void observe() {
+        for (Sender sender : List.copyOf(latest.values())) {
+            Instance instance = sender.instance;
+            if (sender.hasClosed && instance.isUp() && !instance.isLeaving && !world.isPaused(instance)) {
+                open(instance);
+            }
+        }
+        if (hasMany && !isSmall && world.calmFor() > CONNECTED) {
+            subscriptions.stream()
+                    .filter(subscription -> subscription.owner.isOpen() && subscription.stream != Stream.SLOW)
+                    .forEach(subscription -> senders.stream()
+                            .filter(Sender::isOpen)
+                            .forEach(sender -> subscription.from(sender).checkDelivery()));
+        }
     }
 
     /** Lost events are counted "as soon as any instance has received a later one". */
     @Override
     public void probe() {
-        topics.forEach((instance, topic) -> {
-            if (instance.isUp() && !instance.isObserver()) {
-                publish(instance, topic);
-            }
-        });
+        senders.stream()
+                .filter(sender -> sender.isOpen() && !sender.instance.isObserver())
+                .forEach(sender -> publish(sender, true));
     }
 
     @Override
     public void settled() {
-        subscriptions.stream()
-                .filter(subscription -> subscription.instance.isUp())
-                .forEach(Subscription::settled);
+        List<Subscription> open = subscriptions.stream().filter(one -> one.owner.isOpen()).toList();
+        for (Sender sender : senders) {
+            int seen = open.stream().mapToInt(one -> one.from(sender).next).max().orElse(0);
+            open.forEach(one -> one.from(sender).checkNoneLost(sender.isOpen() ? sender.sent.size() : seen));
+            open.forEach(one -> one.from(sender).checkNotTooMany(sender.sent.size()));
+        }
     }
 
-    /** A plain subscription, a slow one, or one that resumes after its handler has failed. */
+    /** One subscriber, which hands each element to the {@link Progress} of its sender. */
     private final class Subscription {
-        private final Instance instance;
-        private final boolean isSlow;
-        private final long at = world.now();
-
-        /** For each sender, the number of its events before the subscription. */
-        private final Map<Instance, Integer> earlier = new HashMap<>();
-
-        /** For each sender, the index after the last event that was received. */
-        private final Map<Instance, Integer> next = new HashMap<>();
-
-        /** For each sender, the events that were counted as missed since then. */
-        private final Map<Instance, Integer> missed = new HashMap<>();
-
+        final Sender owner;
+        final Stream stream;
+        final long at = world.now();
+        private final Map<Sender, Progress> bySender = new HashMap<>();
         private int elements;
 
-        Subscription(Instance instance, EventTopic<String> topic, int variant) {
-            this.instance = instance;
-            this.isSlow = variant == 1;
-            sent.forEach((sender, events) -> earlier.put(sender, events.size()));
-            Flux<Event<String>> events = (variant == 2 ? topic.resumable() : topic.events()).doOnNext(this::onEvent);
-            if (isSlow) {
-                events.concatMap(
-                                event -> Mono.delay(
-                                        ofSeconds(world.areFaultsOver() ? 0 : 12), world.cluster.scheduler()),
-                                0)
-                        .subscribe();
-            } else if (variant == 2) {
-                events.doOnNext(event -> failSometimes()).retry().subscribe();
-            } else {
-                events.subscribe();
-            }
+        Subscription(Sender owner, Stream stream) {
+            this.owner = owner;
+            this.stream = stream;
+            senders.forEach(sender -> from(sender).earlier = sender.sent.size());
+            Flux<?> handled = switch (stream) {
+                case PLAIN -> owner.topic.events().doOnNext(this::onEvent);
+                case REPLAY -> owner.topic.replay().doOnNext(this::onEvent);
+                case RESUMING ->
+                    owner.topic.resumable().doOnNext(this::onEvent).doOnNext(_ -> failSometimes()).retry();
+                case SLOW -> owner.topic.events().doOnNext(this::onEvent).concatMap(_ -> handleSlowly(), 0);
+            };
+            handled.subscribe();
+        }
+
+        private Mono<Long> handleSlowly() {
+            return Mono.delay(ofSeconds(world.areFaultsOver() ? 0 : 12), world.cluster.scheduler());
         }
 
         private void failSometimes() {
-            if (++elements % 3 == 0) {
+            if (++elements % (hasMany ? 50 : 3) == 0) {
                 throw new IllegalStateException("the handler fails");
             }
         }
 
-        private void onEvent(Event<String> event) {
-            world.log("  " + instance + " subscribed at " + at + ": " + event);
-            if (event instanceof Event.Received<String> received) {
-                Sent one = Objects.requireNonNull(byPayload.get(received.payload()));
-                check(one.index >= next.getOrDefault(one.sender, 0), "twice or out of order", one.sender);
-                checkCount(one.sender, one.index);
-                next.put(one.sender, one.index + 1);
-                missed.remove(one.sender);
-            } else if (event instanceof Event.Missed<String> gap) {
-                sent.keySet().stream()
-                        .filter(sender ->
-                                sender.node.id().life().equals(gap.sender().life()))
-                        .forEach(sender -> onMissed(sender, (int) gap.count()));
-            }
+        Progress from(Sender sender) {
+            return bySender.computeIfAbsent(sender, _ -> new Progress(this, sender));
         }
 
-        private void onMissed(Instance sender, int count) {
-            int total = missed.merge(sender, count, Integer::sum);
-            check(
-                    total <= sent.getOrDefault(sender, List.of()).size() - firstCountable(sender),
-                    "Missed counts too many",
-                    sender);
+        private void onEvent(Event<String> event) {
+            world.log("  " + owner.instance + " subscribed at " + at + ": " + event);
+            // An opening that has sent nothing passes its id on to the next one.
+            Sender sender = senders.stream()
+                    .filter(one -> Internals.replicaOf(one.topic).writer().equals(event.sender()))
+                    .reduce((earlier, later) -> later)
+                    .orElse(null);
+            boolean isGenuine = event instanceof Event.Received<String> received
+                    ? received.payload().startsWith(senders.indexOf(sender) + "/")
+                    : event instanceof Event.Missed;
+            world.check(sender != null && isGenuine, "events: never published", event::toString);
+            if (sender != null && event instanceof Event.Received<String> received) {
+                from(sender).onReceived(sender.accept(received.payload(), true), received.number());
+            } else if (sender != null && event instanceof Event.Missed<String> gap) {
+                from(sender).onMissed((int) gap.count());
+            }
+        }
+    }
+
+    /** The events of one sender that one subscription has received or missed. */
+    private final class Progress {
+        private final Subscription subscription;
+        private final Instance instance;
+        private final Sender sender;
+        private final BitSet received = new BitSet();
+
+        /** The number of events before the subscription. */
+        int earlier;
+
+        /** The index after the last event that was received; 0 before the first. */
+        int next;
+
+        /** The events that were counted as missed since then. */
+        private int missed;
+
+        Progress(Subscription subscription, Sender sender) {
+            this.subscription = subscription;
+            this.instance = subscription.owner.instance;
+            this.sender = sender;
+        }
+
+        void onReceived(Sent event, long number) {
+            check(event.index >= next && number == event.index + 1, "events: twice or out of order");
+            check(event.isFor(instance), "events: received by another member");
+            checkNoneLost(event.index);
+            checkNotTooMany(event.index);
+            received.set(event.index);
+            next = event.index + 1;
+            missed = 0;
+        }
+
+        void onMissed(int count) {
+            missed += count;
+            checkNotTooMany(sender.sent.size());
+            Sent oldest = sender.sent.get(Math.min(firstCountable(), sender.sent.size() - 1));
             // An instance that is disconnected "for a shorter time, including the time to reconnect, receives
             // everything afterwards, and so does a busy subscriber". Events are also missed if they "were lost with a
             // crashed sender", or if "several nodes send more than fits". On a node whose clock jumps forward,
             // "its events expire earlier".
-            Sent oldest = oldestUndelivered(sender);
-            boolean hasReason = (isSlow && oldest.at <= world.now() - keep + World.TICK)
-                    || sender.countsAsCrashed()
+            boolean hasReason = (subscription.stream == Stream.SLOW && oldest.at <= world.now() - keep + World.TICK)
+                    || sender.instance.countsAsCrashed()
+                    || sender.closedAt < world.disturbedAt + World.SPREAD
                     || world.clockJumps > 0
                     || world.plan.has(Feature.BUDGETS)
+                    || isSmall
                     || wasDisconnected(oldest)
-                    || firstCountable(sender) < earlier.getOrDefault(sender, 0);
-            check(hasReason, "missed without a reason", sender);
-        }
-
-        private Sent oldestUndelivered(Instance sender) {
-            List<Sent> events = sent.getOrDefault(sender, List.of());
-            return events.get(Math.min(firstCountable(sender), events.size() - 1));
+                    || firstCountable() < earlier;
+            check(hasReason, "events: missed without a reason");
         }
 
         /** Whether the node may have been kept from an event. The world records only the absences of members. */
         private boolean wasDisconnected(Sent event) {
-            return world.hadAbsence(keep, at)
+            return world.hadAbsence(keep, subscription.at)
                     || (instance.isObserver()
-                            && (instance.pausedUntil >= event.at || !instance.hasListed(event.sender, event.at)));
+                            && (instance.pausedUntil >= event.at || !instance.hasListed(sender.instance, event.at)));
+        }
+
+        /** Demands the events that have been kept for as long as the members have been connected. */
+        void checkDelivery() {
+            for (Sent event : sender.sent.subList(earlier, sender.sent.size())) {
+                long age = world.now() - event.at;
+                if (age > CONNECTED && age < keep && event.isFor(instance) && event.at > world.clockSetAt + CLOCK_REVIEW) {
+                    check(received.get(event.index), "events: not received while connected");
+                }
+            }
         }
 
         /** Checks "the number of events that were missed" before this index. */
-        private void checkCount(Instance sender, int index) {
-            int firstCounted = index - missed.getOrDefault(sender, 0);
-            check(firstCounted <= next.getOrDefault(sender, earlier.getOrDefault(sender, 0)), "lost silently", sender);
-            check(
-                    !missed.containsKey(sender) || firstCounted >= firstCountable(sender),
-                    "Missed counts too many",
-                    sender);
+        void checkNoneLost(int index) {
+            long skipped = IntStream.range(next > 0 ? next : earlier, index)
+                    .filter(number -> sender.sent.get(number).isFor(instance))
+                    .count();
+            check(missed >= skipped, "events: lost silently");
         }
 
-        private int firstCountable(Instance sender) {
+        void checkNotTooMany(int index) {
+            if (missed > 0) {
+                check(index - missed >= firstCountable(), "events: Missed counts too many");
+            }
+        }
+
+        private int firstCountable() {
             // An earlier event may be counted if it "was published just before the subscription, and is still on its
             // way", or if "the node needs longer than keep to reach the cluster, or joins a full topic".
-            return next.getOrDefault(sender, (int) sent.getOrDefault(sender, List.of()).stream()
-                    .limit(earlier.getOrDefault(sender, 0))
+            long expiredAt = subscription.at - keep - 2_000;
+            return next > 0 ? next : (int) sender.sent.stream()
+                    .limit(earlier)
                     .filter(event -> !world.plan.has(Feature.BUDGETS))
-                    .filter(event -> event.at < at - keep - 2_000 - (world.disturbedAt > event.at ? world.delays : 0))
+                    .filter(event -> event.at < expiredAt - (world.disturbedAt > event.at ? world.delays : 0))
                     .filter(event -> !wasDisconnected(event))
-                    .count());
+                    .count();
         }
 
-        void settled() {
-            sent.forEach((sender, events) -> {
-                if (sender.isUp()) {
-                    checkCount(sender, events.size());
-                }
-            });
-        }
-
-        private void check(boolean holds, String kind, Instance sender) {
+        private void check(boolean holds, String kind) {
             world.check(
                     holds,
-                    "events: " + kind,
-                    () -> instance + " subscribed at " + at + ", after " + earlier.getOrDefault(sender, 0)
-                            + " of " + sent.getOrDefault(sender, List.of()).size() + " events of " + sender
-                            + "; received up to " + next.get(sender)
-                            + ", then missed " + missed.get(sender));
+                    kind,
+                    () -> instance + " subscribed at " + subscription.at + " (" + subscription.stream + "), after "
+                            + earlier + " of " + sender.sent.size() + " events of " + sender.instance
+                            + "; received up to " + next + ", then missed " + missed);
         }
     }
 }

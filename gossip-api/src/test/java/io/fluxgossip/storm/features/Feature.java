@@ -80,7 +80,22 @@ enum Feature {
     /** A message has room for a few entries, so that a catch-up takes many. */
     TINY_MESSAGES(25),
     /** Topics with steps, one of which is a mirror. */
-    ORDERED(15);
+    ORDERED(15),
+    /** The events that a node keeps are never packed. This must change no message. */
+    UNPACKED_EVENTS(33),
+
+    // Only presets have the following features.
+
+    /** Events come in floods, some for certain members, and their topic is opened again and may be small. */
+    MANY_EVENTS(0),
+    /** Merging topics whose writes expire keep them for longer than any run. */
+    LONG_LIFETIMES(0),
+    /** In half of the seeds the heap has room for all values, but so little that those of absent owners are dropped. */
+    NEARLY_FULL_HEAP(0),
+    /** Most members may only read, and their rules may differ. */
+    MANY_READERS(0),
+    /** Topics have few holders, some pairs of which can never connect. */
+    UNREACHABLE_PAIRS(0);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs a plan: first its steps with their faults, then the time without faults in which the cluster must recover. */
-public final class FeatureStorm implements LongConsumer {
+public final class FeatureStorm implements Function<String, LongConsumer> {
 
     /** Time in which the members have to find each other after the faults, in milliseconds. */
     private static final int REUNION = 600_000;
@@ -30,13 +31,16 @@ public final class FeatureStorm implements LongConsumer {
     /** The first occurrence of a kind of violation in a run. */
     record Violation(String kind, Phase phase, String message) {}
 
-    /** Runs the plan of a seed, and fails at any violation. Sabotages use this, since they need no reduction. */
+    /** Returns the storm of a preset, which fails at any violation. Sabotages use this, and need no reduction. */
     @Override
-    public void accept(long seed) {
-        List<Violation> violations = run(Plan.of(seed, Set.of(), Set.of()), Phase.IDLE, line -> {});
-        if (!violations.isEmpty()) {
-            throw new AssertionError(violations);
-        }
+    public LongConsumer apply(String presetName) {
+        Preset preset = Preset.valueOf(presetName);
+        return seed -> {
+            List<Violation> violations = run(Plan.of(preset, seed, Set.of(), Set.of()), preset.lastPhase, line -> {});
+            if (!violations.isEmpty()) {
+                throw new AssertionError(violations);
+            }
+        };
     }
 
     /** Runs a plan up to the end of a phase, and returns its violations; empty if it has kept all guarantees. */
@@ -90,7 +94,7 @@ public final class FeatureStorm implements LongConsumer {
         if (isCalm) {
             world.checkers.forEach(Checker::probe);
             world.advance(world.plan.stretched(SETTLING));
-            if (topics.stream().anyMatch(TopicChecker::hasRunningLifetimes)) {
+            if (!world.plan.has(Feature.LONG_LIFETIMES) && topics.stream().anyMatch(TopicChecker::hasRunningLifetimes)) {
                 world.advanceUntil(() -> topics.stream().noneMatch(TopicChecker::hasRunningLifetimes), REUNION);
                 world.advance(world.plan.stretched(World.SPREAD));
             }
@@ -128,6 +132,12 @@ public final class FeatureStorm implements LongConsumer {
         }
         if (world.plan.has(Feature.ORDERED) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new OrderChecker(world));
+        }
+        if (world.plan.has(Feature.MANY_READERS)) {
+            world.checkers.add(new RightsChecker(world));
+        }
+        if (world.plan.has(Feature.UNREACHABLE_PAIRS)) {
+            world.checkers.add(new HandoverChecker(world));
         }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));

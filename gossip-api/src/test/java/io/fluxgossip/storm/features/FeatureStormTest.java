@@ -1,26 +1,34 @@
 package io.fluxgossip.storm.features;
 
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.access.Access;
+import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.StormSeeds;
-import java.util.EnumSet;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.LongConsumer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the storm of all features. Besides the properties of {@link StormSeeds} it reads these:
+ * Runs the storm of all features. The seeds of {@link StormSeeds} go round the {@link Preset}s, each of which numbers
+ * its own seeds from 1. A failure names both. Besides the properties of {@link StormSeeds} this test reads these:
  *
  * <ul>
+ *   <li>{@code -Dstorm.range=7,1000-3000} runs these seeds of one preset, one after the other.
+ *   <li>{@code -Dstorm.preset=EVENTS} names that preset (default: {@code MIXED}).
  *   <li>{@code -Dstorm.on=COUNTERS,LIMITS} and {@code -Dstorm.off=CLOCKS} force {@link Feature}s on or off.
- *   <li>{@code -Dstorm.range=7,1000-3000} runs these seeds, one after the other.
  *   <li>{@code -Dstorm.members=40} gives the seeds with {@code LARGE_CLUSTER} 40 to 80 members and default settings.
  *   <li>{@code -Dstorm.list=true} lists all failing seeds by kind of violation, and reduces none.
  *   <li>{@code -Dstorm.kind=counters} reports only the kinds of violation that contain this text.
@@ -31,90 +39,88 @@ import org.junit.jupiter.api.Test;
 @Tag("features")
 class FeatureStormTest {
 
-    private static final int SEEDS = 150;
-    private static final int SEEDS_OF_WORK = 60;
+    private static final List<Preset> ROUND = Stream.of(Preset.values())
+            .flatMap(preset -> Collections.nCopies(preset.weight, preset).stream())
+            .toList();
+
+    private static final int FIRST_ROUNDS = 5;
+    private static final int FURTHER_ROUNDS = 10;
+
+    private static final String RANGE = System.getProperty("storm.range", "");
+
+    private final Map<String, Set<String>> failing = new ConcurrentSkipListMap<>();
 
     @Test
-    void mixedFeaturesKeepTheGuaranteesOfTheManual() {
-        run("storm of all features", SEEDS, Set.of(), Set.of());
-    }
-
-    @Test
-    void singletonsAndShardsKeepTheGuaranteesOfTheManual() {
-        run(
-                "storm of singletons and shards",
-                SEEDS_OF_WORK,
-                EnumSet.of(Feature.SHARDS, Feature.SINGLETON),
-                EnumSet.range(Feature.VALUES, Feature.EVENTS));
-    }
-
-    /** The sabotages of counters rely on these seeds. */
-    @Test
-    @Tag("long")
-    void countersLoseNoAdditionOnFullNodesOrInLongPartitions() {
-        Set<Feature> on = EnumSet.of(
-                Feature.COUNTERS,
-                Feature.LIMITS,
-                Feature.PAUSES,
-                Feature.PARTITIONS,
-                Feature.LEAVES,
-                Feature.SHORT_RETENTION);
-        runWithOnly(on, 48);
-    }
-
-    /** The idle check waits longer for such members, and must still notice entries that are sent again for ever. */
-    @Test
-    @Tag("long")
-    void fullMembersWithFewLinksBecomeIdle() {
-        runWithOnly(
-                EnumSet.of(Feature.COUNTERS, Feature.LIMITS, Feature.PARTIAL, Feature.FEW_LINKS, Feature.PARTITIONS),
-                24);
-    }
-
-    private static void runWithOnly(Set<Feature> on, int seeds) {
-        LongStream.rangeClosed(1, seeds).parallel().forEach(seed -> {
-            Plan plan = Plan.of(seed, on, EnumSet.complementOf(EnumSet.copyOf(on)));
-            assertThat(FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {}))
-                    .as("seed %d", seed)
-                    .isEmpty();
-        });
-    }
-
-    private static void run(String name, int inBuilds, Set<Feature> on, Set<Feature> off) {
-        Map<String, Set<Long>> failing = new ConcurrentSkipListMap<>();
-        LongConsumer run = seed -> {
-            Plan plan = Plan.of(seed, features("storm.on", on), features("storm.off", off));
-            FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {}).forEach(violation -> {
-                String kind = violation.kind();
-                if (!kind.contains(System.getProperty("storm.kind", ""))) {
-                    return;
-                }
-                if (!Boolean.getBoolean("storm.list")) {
-                    throw new AssertionError(Reduction.report(plan, violation));
-                }
-                System.err.println("seed " + seed + ": " + kind + " " + violation.message());
-                failing.computeIfAbsent(kind, absent -> new ConcurrentSkipListSet<>())
-                        .add(seed);
-            });
-        };
-        String range = System.getProperty("storm.range");
-        if (range == null) {
-            StormSeeds.each(name, inBuilds, run);
-        } else {
-            Stream.of(range.split(",", -1))
-                    .map(part -> part.split("-", -1))
-                    .flatMapToLong(ends ->
-                            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
-                    .forEach(run);
+    void firstSeedsKeepTheGuaranteesOfTheManual() {
+        if (RANGE.isEmpty()) {
+            StormSeeds.each("storm of all features", FIRST_ROUNDS * ROUND.size(), List.of(), seed -> run(0, seed));
+            return;
         }
-        failing.forEach((kind, seeds) -> System.err.println(kind + ": " + seeds));
-        assertThat(failing.keySet()).as("kinds of violation").isEmpty();
+        Preset preset = Preset.valueOf(System.getProperty("storm.preset", "MIXED"));
+        Stream.of(RANGE.split(",", -1))
+                .map(part -> part.split("-", -1))
+                .flatMapToLong(
+                        ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
+                .forEach(seed -> run(preset, seed));
     }
 
-    private static Set<Feature> features(String property, Set<Feature> always) {
-        Stream<Feature> named = Stream.of(System.getProperty(property, "").split(",", -1))
+    @Test
+    @Tag("long")
+    @DisabledIfSystemProperty(named = "storm.range", matches = ".+")
+    void furtherSeedsKeepTheGuaranteesOfTheManual() {
+        StormSeeds.each(
+                "further storm of all features", FURTHER_ROUNDS * ROUND.size(), List.of(), seed -> run(FIRST_ROUNDS, seed));
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "storm.range", matches = ".+")
+    void packingOfEventsChangesNoMessage() {
+        Set<Feature> unpacked = Set.of(Feature.UNPACKED_EVENTS);
+        StormSeeds.each("storm of packed events", 10, List.of(), seed -> assertThat(
+                        hashOfMessages(Plan.of(Preset.EVENTS, seed, Set.of(), unpacked)))
+                .isEqualTo(hashOfMessages(Plan.of(Preset.EVENTS, seed, unpacked, Set.of()))));
+    }
+
+    @AfterEach
+    void noViolationWasListed() {
+        assertThat(failing).as("seeds by kind of violation").isEmpty();
+    }
+
+    private static long hashOfMessages(Plan plan) {
+        AtomicLong hash = new AtomicLong();
+        World world = new World(plan, line -> {});
+        Access.parts(world.cluster, ClusterHooks.class)
+                .onMessage((from, to, message) -> hash.set(31 * hash.get() + Objects.hash(from, to, message)));
+        assertThat(FeatureStorm.run(world, Preset.EVENTS.lastPhase)).isEmpty();
+        return hash.get();
+    }
+
+    private void run(int firstRound, long seed) {
+        int place = Math.floorMod(seed - 1, ROUND.size());
+        Preset preset = ROUND.get(place);
+        long round = firstRound + Math.floorDiv(seed - 1, ROUND.size());
+        run(preset, round * preset.weight + place - ROUND.indexOf(preset) + 1);
+    }
+
+    private void run(Preset preset, long seed) {
+        Plan plan = Plan.of(preset, seed, features("storm.on"), features("storm.off"));
+        String name = preset + " " + seed;
+        for (FeatureStorm.Violation violation : FeatureStorm.run(plan, preset.lastPhase, line -> {})) {
+            if (!violation.kind().contains(System.getProperty("storm.kind", ""))) {
+                continue;
+            }
+            if (!Boolean.getBoolean("storm.list")) {
+                throw new AssertionError(name + ": " + Reduction.report(plan, violation));
+            }
+            System.err.println(name + ": " + violation.kind() + " " + violation.message());
+            failing.computeIfAbsent(violation.kind(), _ -> new ConcurrentSkipListSet<>()).add(name);
+        }
+    }
+
+    private static Set<Feature> features(String property) {
+        return Stream.of(System.getProperty(property, "").split(",", -1))
                 .filter(name -> !name.isEmpty())
-                .map(Feature::valueOf);
-        return Stream.concat(always.stream(), named).collect(Collectors.toSet());
+                .map(Feature::valueOf)
+                .collect(Collectors.toSet());
     }
 }

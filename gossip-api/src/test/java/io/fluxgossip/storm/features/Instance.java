@@ -1,5 +1,6 @@
 package io.fluxgossip.storm.features;
 
+import org.jspecify.annotations.Nullable;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.ReplicatedTopic;
@@ -32,7 +33,8 @@ final class Instance {
     /** Whether the node has left among reachable members, and before its time limit. */
     boolean hasLeftInOrder;
 
-    boolean hasFailedToLeave;
+    @Nullable
+    Throwable leaveFailure;
 
     /** Whether the node has declared a member failed. */
     boolean hasSeenFailure;

@@ -1,5 +1,7 @@
 package io.fluxgossip.storm.features;
 
+import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.Codec;
 import io.fluxgossip.MergingTopic;
 import io.fluxgossip.ReadableTopic;
@@ -28,6 +30,12 @@ import reactor.core.publisher.Mono;
  * stays as long as one of its writes has not been removed.
  */
 final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
+
+    /** The amount of a step that adds or replaces an item in each kind of topic. */
+    static final int ADDITION = 12;
+
+    /** The amount of a step that removes the item of {@link #ADDITION}. */
+    static final int REMOVAL = 0;
 
     private final Action action;
     private final Map<Write, Effect> effects = new HashMap<>();
@@ -108,28 +116,55 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
             removed.removeAll(isMerge ? seen : Set.of());
             call = isRemoval ? merged.remove(key) : isMerge ? merged.merge(key, item) : merged.put(key, item);
         }
-        if (isRemoval && removed.isEmpty()) {
+        // With wrong clocks, a node cannot tell which writes of others were made before its call.
+        boolean isEarlyRemoval = isRemoval && !isReady(instance);
+        if (isRemoval && removed.isEmpty() && (!isEarlyRemoval || plan.has(Feature.CLOCKS))) {
             return;
         }
         Effect effect = new Effect(carried, removed, new HashSet<>(), new HashSet<>(), new TreeSet<>());
-        for (Write earlier : writes) {
-            // A write that waits for the check is applied later, so one of this very moment can reach it too.
-            long sentAt = mayWriteAfterFetching(instance) ? Math.min(earlier.at, world.now() - 1) : earlier.at;
-            if (earlier.key.equals(key) && world.mayHaveReached(earlier.writer, sentAt, instance)) {
+        for (Write earlier : writesOf(key).toList()) {
+            // "A remove before the topic is ready applies at once and again when it is ready".
+            if (isEarlyRemoval || mayKnow(instance, earlier)) {
                 effect.possibly.add(earlier);
+                effect.possibly.addAll(effect(earlier).possibly);
                 // A waiting write "replaces the values that have arrived meanwhile".
-                if (replacesAll && mayWriteAfterFetching(instance)) {
-                    effect.possiblyRemoved.addAll(effect(earlier).carried);
+                if (isEarlyRemoval || (replacesAll && mayWriteAfterFetching(instance))) {
+                    effect(earlier).carried.stream()
+                            .filter(carries -> action != Action.WRITE_SET || carries.equals(item))
+                            .forEach(effect.possiblyRemoved::add);
                 }
             }
-            if (earlier.key.equals(key) && earlier.holders.containsKey(instance) && !mayHaveEnded(instance, earlier)) {
+            boolean isHeld = earlier.holders.containsKey(instance)
+                    || (earlier.version != null && Internals.replicaOf(topic).find(earlier.version) != null);
+            if (isHeld && !mayHaveEnded(instance, earlier)) {
                 effect.certainly.add(earlier);
             }
         }
+        Set<String> named = isRemoval && action == Action.WRITE_SET ? Set.of(item) : removed;
         Write write = mergingWrite(
-                instance, key, (carried.isEmpty() ? "" : "+" + carried) + (removed.isEmpty() ? "" : "-" + removed));
+                instance, key, (isRemoval ? "" : "+" + carried) + (named.isEmpty() ? "" : "-" + named));
+        write.isEarlyRemoval = isEarlyRemoval;
         effects.put(write, effect);
         submit(write, call);
+        if (isEarlyRemoval) {
+            // "A later write of another node wins", so the next step has to be later.
+            world.advance(1);
+        }
+    }
+
+    /** Whether a node may have received an earlier write by the time at which it applies one that is called now. */
+    private boolean mayKnow(Instance instance, Write earlier) {
+        Version version = earlier.version;
+        // A node whose clock was far ahead writes its values again with other versions.
+        if (isReady(instance) && version != null && world.clockJumps == 0) {
+            Replica replica = Internals.replicaOf(topic(instance));
+            return earlier.holders.containsKey(instance)
+                    || replica.containsVersion(version)
+                    || replica.watermark(version.origin()) >= version.timestamp();
+        }
+        // A write that waits for the check is applied later, so one of this very moment can reach it too.
+        long sentAt = mayWriteAfterFetching(instance) ? Math.min(earlier.at, world.now() - 1) : earlier.at;
+        return world.mayHaveReached(earlier.writer, sentAt, instance);
     }
 
     /** "With either option, merge changes only this node's own value, so each node's writes end by themselves." */
@@ -172,14 +207,18 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         Effect effect = effect(write);
         boolean lacksRemoved = effect.removed.stream()
                 .filter(items::contains)
-                .map(item -> carriers(write.key, item))
-                .filter(effect.certainly::containsAll)
-                .allMatch(carriers -> carriers.stream().anyMatch(carrier -> mayReturn(instance, carrier, write)));
+                .allMatch(item -> carriers(write.key, item).stream()
+                        .anyMatch(carrier -> !isRemoved(instance, carrier, write) && writesOf(write.key)
+                                .filter(other -> other.holders.getOrDefault(instance, Long.MAX_VALUE) < world.now())
+                                .filter(other -> effect(other).removed.contains(item) && !mayHaveEnded(instance, other))
+                                .noneMatch(other -> isRemoved(instance, carrier, other))));
         return hasCarried(instance, items, write, new HashMap<>()) && lacksRemoved;
     }
 
-    private boolean mayReturn(Instance instance, Write carrier, Write removal) {
-        return mayBeForgotten(removal) && !hasHeldInTurn(instance, carrier, removal);
+    /** Whether a node that holds the removal must not show the items of the carrier that it has removed. */
+    private boolean isRemoved(Instance instance, Write carrier, Write removal) {
+        return effect(removal).certainly.contains(carrier)
+                && (hasHeldInTurn(instance, carrier, removal) || !mayBeForgotten(removal));
     }
 
     /**

@@ -90,7 +90,7 @@ final class LeaveChecker implements Checker {
         world.check(mayWait || world.now() - since < limit, "leave: is late", () -> leaver + " began at " + since);
         // The members accept no write of a reader.
         if (writes != null
-                && !leaver.hasFailedToLeave
+                && leaver.leaveFailure == null
                 && FeedChecker.accessOf(leaver.name, world.plan) != Access.READ) {
             world.check(
                     receivers.stream()
@@ -109,7 +109,7 @@ final class LeaveChecker implements Checker {
                         .anyMatch(member -> (world.plan.has(Feature.LIMITS) || world.plan.has(Feature.BUDGETS))
                                 && member.hasLackedRoom());
         // A reader's "leave() waits until they have them from a writer, or until its time limit."
-        boolean isReader = FeedChecker.accessOf(leaver.name, world.plan) == Access.READ;
+        boolean isReader = FeedChecker.accessOf(leaver.name, world.plan) == Access.READ || RightsChecker.isReader(leaver.name, world.plan);
         // "With durable(), a member acknowledges a write only when it is on that member's disk." After a fault it
         // "tries to store again every 5 s". "A node that is closing also stops waiting for the disk after these 30 s."
         boolean waitsForDisk = world.plan.has(Feature.DURABLE)

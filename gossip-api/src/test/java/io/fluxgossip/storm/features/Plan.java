@@ -4,8 +4,6 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.SlowModes;
-import io.fluxgossip.storm.features.Step.Action;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -13,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Everything that decides a run: the same plan gives the same run. */
@@ -29,13 +26,19 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
     /** Draws the plan of a seed, with some features forced on or off. Half of the plans have at most 3 members. */
     static Plan of(long seed, Set<Feature> on, Set<Feature> off) {
+        return of(Preset.MIXED, seed, on, off);
+    }
+
+    /** Draws the plan of a preset, with further features forced on or off. */
+    static Plan of(Preset preset, long seed, Set<Feature> on, Set<Feature> off) {
         SplittableRandom random = new SplittableRandom(seed);
         int members =
                 random.nextBoolean() ? random.nextInt(1, 4) : Math.min(random.nextInt(4, 10), random.nextInt(4, 12));
+        members = preset.members(seed, members);
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
             int drawn = feature.isDrawnApart() ? choose(seed, feature.name(), 100) : random.nextInt(100);
-            if ((drawn < feature.percent || on.contains(feature)) && !off.contains(feature)) {
+            if ((preset.has(feature, drawn) || on.contains(feature)) && !off.contains(feature)) {
                 features.add(feature);
             }
         }
@@ -54,7 +57,7 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
             features.remove(Feature.TINY_MESSAGES);
         }
         Plan settings = new Plan(seed, members, features, List.of());
-        return settings.withSteps(new Script(settings, random).draw());
+        return settings.withSteps(new Script(settings, random).draw(preset));
     }
 
     boolean has(Feature feature) {
@@ -70,6 +73,10 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
         return new SplittableRandom(seed * 1_000_003 + label.hashCode()).nextInt(bound);
     }
 
+    <T> T choose(String label, List<T> choices) {
+        return choices.get(choose(label, choices.size()));
+    }
+
     /** Returns the mode in which the topics with keys start, if that is a slow one. */
     Optional<Mode> slowMode() {
         List<Mode> modes = has(Feature.LONG_WINDOWS) ? SlowModes.LONG_WINDOWS : SlowModes.ALL;
@@ -78,7 +85,8 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
     /** Returns the largest latency of a message within a region, in milliseconds. */
     int localLatency() {
-        return 1 + choose("latency", 50);
+        // Their checkers have limits on time that are those of a local network.
+        return has(Feature.MANY_READERS) || has(Feature.UNREACHABLE_PAIRS) ? 2 : 1 + choose("latency", 50);
     }
 
     int maxLinks() {
@@ -121,207 +129,5 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
     @Override
     public String toString() {
         return "seed " + seed + ", " + members + " members, " + features + "\n  " + steps;
-    }
-
-    /** Draws single steps, and episodes that single steps would rarely form. */
-    private static final class Script {
-        private final Plan plan;
-        private final SplittableRandom random;
-        private final List<Action> actions = new ArrayList<>();
-        private final List<Action> writes = new ArrayList<>();
-        private final List<Step> steps = new ArrayList<>();
-
-        Script(Plan plan, SplittableRandom random) {
-            this.plan = plan;
-            this.random = random;
-            for (Action action : Action.values()) {
-                if (plan.features.containsAll(action.needs)) {
-                    actions.addAll(Collections.nCopies(action.weight, action));
-                }
-            }
-            if (plan.has(Feature.SHARDS) || plan.has(Feature.SINGLETON)) {
-                actions.addAll(Collections.nCopies(8, Action.WRITE_ROW));
-                actions.addAll(Collections.nCopies(3, Action.TOGGLE_CANDIDATE));
-            }
-            actions.stream().filter(Script::isWrite).forEach(writes::add);
-        }
-
-        private static boolean isWrite(Action action) {
-            return action.compareTo(Action.PUBLISH) <= 0 || action == Action.WRITE_ROW;
-        }
-
-        List<Step> draw() {
-            write(random.nextInt(12));
-            replaceSomeMembers();
-            startRegion();
-            for (int left = random.nextInt(20, 70); left > 0; left--) {
-                switch (random.nextInt(70)) {
-                    case 0 -> rollingUpdate();
-                    case 1 -> crashLoop();
-                    case 2 -> fullRestart();
-                    case 3 -> longPartition();
-                    case 4 -> longPause();
-                    default -> add(actions.get(random.nextInt(actions.size())), member());
-                }
-                int kind = random.nextInt(30);
-                if (kind >= 8) {
-                    waitUpTo(kind == 29 ? 90_000 : kind > 25 ? 15_000 : kind > 18 ? 2_000 : 200);
-                }
-            }
-            return steps;
-        }
-
-        private int lowerOfTwoDraws(int bound) {
-            int first = random.nextInt(bound);
-            return Math.min(first, random.nextInt(bound));
-        }
-
-        private void add(Action action, int member) {
-            boolean hitsObserver = plan.has(Feature.OBSERVERS) && random.nextInt(4) == 0;
-            int node = hitsObserver && (action == Action.PAUSE || action == Action.SET_CLOCK) ? 0 : member;
-            int target = switch (action) {
-                case PARTITION -> random.nextInt(2 << Math.min(plan.members, Step.SIDE_BITS - 1));
-                case CUT_PAIR, CUT_ONE_WAY -> member();
-                default -> lowerOfTwoDraws(8);
-            };
-            int amount = switch (action) {
-                case PAUSE -> random.nextInt(random.nextBoolean() ? 5_000 : 60_000);
-                case PUT_EXPIRING -> random.nextInt(500, 60_000);
-                case SET_CLOCK -> random.nextInt(-1, 2) * random.nextInt(random.nextBoolean() ? 20_000 : 150_000);
-                default -> random.nextInt(60);
-            };
-            steps.add(new Step(action, node, target, amount));
-            if (action == Action.BURST) {
-                disturbTransfer(member);
-            }
-            if (isWrite(action) && plan.has(Feature.ACKS) && random.nextInt(3) == 0) {
-                add(Action.CONFIRM, member);
-            }
-            if (isWrite(action) && plan.has(Feature.AWAIT) && random.nextInt(4) == 0) {
-                add(Action.AWAIT, member());
-            }
-        }
-
-        private void rollingUpdate() {
-            for (int node = 1; plan.has(Feature.ROLLING_UPDATES) && node <= Math.min(plan.members, 12); node++) {
-                add(Action.LEAVE, node);
-                waitUpTo(4_000);
-                add(Action.START, node);
-                write(2);
-                waitUpTo(4_000);
-            }
-        }
-
-        /** Lets members leave before the first fault, when nothing excuses a slow or incomplete handover. */
-        private void replaceSomeMembers() {
-            for (int left = 3; (plan.has(Feature.SLOW_MODES) || plan.has(Feature.LARGE_TOPIC)) && left > 0; left--) {
-                int node = member();
-                add(Action.LEAVE, node);
-                steps.add(Step.waiting(LeaveChecker.LIMIT));
-                add(Action.START, node);
-                write(4);
-                waitUpTo(15_000);
-            }
-        }
-
-        /** Lets the members of the last region start together, before a fault can excuse a missing write. */
-        private void startRegion() {
-            if (plan.has(Feature.REGIONS)) {
-                Regions regions = plan.regions();
-                List<Integer> region = IntStream.rangeClosed(1, plan.members)
-                        .filter(node -> regions.regionOf(node) == regions.last())
-                        .boxed()
-                        .toList();
-                region.forEach(node -> add(Action.LEAVE, node));
-                steps.add(Step.waiting(20_000));
-                for (int node : region) {
-                    write(2);
-                    add(Action.START, node);
-                    waitUpTo(3_000);
-                }
-                waitUpTo(10_000);
-            }
-        }
-
-        private void crashLoop() {
-            int node = member();
-            for (int left = random.nextInt(3, 7); plan.has(Feature.CRASH_LOOPS) && left > 0; left--) {
-                add(Action.CRASH, node);
-                waitUpTo(5_000);
-                add(Action.START, node);
-                write(1);
-                waitUpTo(5_000);
-            }
-        }
-
-        private void disturbTransfer(int source) {
-            write(random.nextInt(8));
-            waitUpTo(2_000);
-            List<Action> faults = List.of(Action.PAUSE, Action.CRASH, Action.LIMIT_LINE);
-            int drawn = random.nextInt(2 * faults.size());
-            if (drawn < faults.size() && plan.features.containsAll(faults.get(drawn).needs)) {
-                add(faults.get(drawn), source);
-            }
-        }
-
-        private void fullRestart() {
-            if (plan.has(Feature.FULL_RESTARTS)) {
-                IntStream.rangeClosed(1, plan.members).forEach(node -> add(Action.CRASH, node));
-                waitUpTo(30_000);
-                int first = member();
-                for (int i = 0; i < plan.members; i++) {
-                    add(Action.START, 1 + (first + i) % plan.members);
-                    waitUpTo(1_000);
-                }
-            }
-        }
-
-        /** Adds a partition that outlasts twice the short retention, while members on both sides depart. */
-        private void longPartition() {
-            if (plan.has(Feature.PARTITIONS)) {
-                add(Action.PARTITION, 1);
-                write(6);
-                waitUpTo(5_000);
-                for (int left = random.nextInt(4); left > 0; left--) {
-                    int node = member();
-                    add(plan.has(Feature.LEAVES) ? Action.LEAVE : Action.CRASH, node);
-                    waitUpTo(10_000);
-                    add(Action.START, random.nextBoolean() ? node : member());
-                }
-                outlastRetention();
-                write(3);
-                add(Action.HEAL, 1);
-            }
-        }
-
-        private void longPause() {
-            if (plan.has(Feature.PAUSES)) {
-                int node = plan.has(Feature.OBSERVERS) && random.nextBoolean() ? 0 : member();
-                int millis = random.nextInt(40_000, 150_000);
-                steps.add(new Step(Action.PAUSE, node, 0, millis));
-                write(5);
-                steps.add(Step.waiting(millis));
-                waitUpTo(5_000);
-                write(5);
-            }
-        }
-
-        private void outlastRetention() {
-            steps.add(Step.waiting(2 * Math.min(plan.retention(), 40_000) + random.nextInt(120_000)));
-        }
-
-        private void write(int count) {
-            for (int left = count; left > 0 && !writes.isEmpty(); left--) {
-                add(writes.get(random.nextInt(writes.size())), member());
-            }
-        }
-
-        private void waitUpTo(int millis) {
-            steps.add(Step.waiting(1 + random.nextInt(millis)));
-        }
-
-        private int member() {
-            return random.nextInt(1, plan.members + 1);
-        }
     }
 }

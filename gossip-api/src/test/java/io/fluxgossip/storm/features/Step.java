@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  *
  * @param node number of the member, or 0 for the observer
  * @param target number of a key or of another node; for a partition, a bit for each node on one side
- * @param amount milliseconds if the action takes a time; otherwise it selects a variant of the action
+ * @param amount milliseconds if the action takes a time, and kB/s for a line; otherwise it selects a variant
  */
 record Step(Action action, int node, int target, int amount) {
 
@@ -57,7 +57,11 @@ record Step(Action action, int node, int target, int amount) {
         CLOSE_ROOM(4, Feature.ROOMS),
         SWITCH_ROOM(2, Feature.ROOMS),
         LIMIT_LINE(5, Feature.THIN_LINES),
-        BURST(6, Feature.THIN_LINES);
+        BURST(6, Feature.THIN_LINES),
+        REOPEN_EVENTS(2, Feature.MANY_EVENTS),
+        WRITE_FOR_READERS(0, Feature.MANY_READERS),
+        SWITCH_FOR_READERS(0, Feature.MANY_READERS),
+        WRITE_GROUPS(0, Feature.UNREACHABLE_PAIRS);
 
         final int weight;
 

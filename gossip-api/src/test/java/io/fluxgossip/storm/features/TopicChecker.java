@@ -108,7 +108,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 ? spec.durable(
                         syncsEachWrite()
                                 ? Fsync.eachWrite()
-                                : Fsync.every(ofMillis(50 + plan.choose("fsync interval", 950))))
+                                : Fsync.every(ofMillis(fsyncInterval())))
                 : spec;
     }
 
@@ -134,9 +134,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     private int commonLifetime() {
-        return plan.has(Feature.LIFETIMES) && plan.choose("ends " + name, 3) == 1
-                ? 5_000 + plan.choose(name, 60_000)
-                : 0;
+        if (!plan.has(Feature.LIFETIMES) || plan.choose("ends " + name, 3) != 1) {
+            return 0;
+        }
+        return plan.has(Feature.LONG_LIFETIMES) ? 72_000_000 : 5_000 + plan.choose(name, 60_000);
     }
 
     private int maxKeys(Instance instance) {
@@ -148,6 +149,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private boolean isPartial(Instance instance) {
         return plan.has(Feature.PARTIAL) && plan.choose("partial " + instance.name, 2) == 0;
+    }
+
+    private int fsyncInterval() {
+        return 50 + plan.choose("fsync interval", 950);
     }
 
     private boolean syncsEachWrite() {
@@ -260,8 +265,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             return;
         }
         forgetDisplacedWrites(member);
-        for (Write write : writes) {
-            boolean wasHeld = write.key.equals(key) && write.holders.getOrDefault(member, Long.MAX_VALUE) < world.now();
+        for (Write write : byKey.getOrDefault(key, List.of())) {
+            boolean wasHeld = write.holders.getOrDefault(member, Long.MAX_VALUE) < world.now();
             // "An owned value disappears when its owner leaves", and that element can precede the event of the member.
             boolean isOwnerLeaving = write.isOwned && write.writer.isLeaving;
             world.check(
@@ -365,7 +370,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 },
                 error -> {
                     world.log(name + ": " + write + " fails: " + error.getMessage());
-                    write.isRefused = Write.isRefusal(error, writer);
+                    // A removal "before the topic is ready applies at once", also if it then waits in vain.
+                    write.isRefused = Write.isRefusal(error, writer) && !write.isEarlyRemoval;
                     boolean hasLimits = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS);
                     boolean isExpected =
                             error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;
@@ -488,7 +494,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                                     .anyMatch(held -> held.getKey().isUp()
                                             && world.now()
                                                     > Math.max(held.getValue(), held.getKey().diskStalledAt + 5_000)
-                                                            + 2_000));
+                                                            + fsyncInterval() + Math.max(fsyncInterval(), 800)));
             if (Math.min(world.calmFor(), world.now() - write.at) > spread && write.survives()) {
                 expectEverywhere(write);
             }
@@ -545,7 +551,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             if (isDue && !write.holders.containsKey(member)) {
                 boolean isStoredOnly = write.holders.keySet().stream().noneMatch(Instance::isUp);
                 if (expect(member, write, isStoredOnly ? "stored write lost" : "write does not arrive")) {
-                    write.holders.put(member, world.now());
+                    // A forgotten delete excuses an older value, but the node has then not held the write.
+                    boolean showsOlder = lastShown.getOrDefault(member, List.of()).stream()
+                            .anyMatch(shown -> shown.key.equals(write.key) && shown.isOlderThan(write));
+                    if (!showsOlder || !mayBeForgotten(write)) {
+                        write.holders.put(member, world.now());
+                    }
                 }
             }
         }

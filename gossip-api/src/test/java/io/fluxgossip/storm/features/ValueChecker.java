@@ -1,5 +1,14 @@
 package io.fluxgossip.storm.features;
 
+import java.util.concurrent.TimeUnit;
+import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.store.HeapBudget;
+import io.fluxgossip.protocol.store.Replica;
+import java.util.LinkedHashMap;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;
@@ -26,6 +35,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
 
     private final Map<String, Write> byValue = new HashMap<>();
 
+    /** For each removal, the value that its node had. */
+    private final Map<Write, String> deleted = new LinkedHashMap<>();
+
     /** For each node, the content that its streams have delivered, and what that should be. */
     private final Map<Instance, List<Follower>> followers = new HashMap<>();
 
@@ -40,6 +52,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     Topic<String, String> openOn(Instance instance) {
         Topic<String, String> topic =
                 instance.node.topic(configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
+        if (plan.has(Feature.NEARLY_FULL_HEAP) && plan.choose("nearly full", 2) == 0) {
+            Internals.replicaOf(topic).chargeTo(nearlyFullBudget(), HeapBudget.Kind.VALUE);
+        }
         Follower changes = new Follower("changes", new HashMap<>(), values -> values);
         topic.changes().subscribe(change -> {
             if (change instanceof Change.Put<String, String> put) {
@@ -48,6 +63,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                 write.version = write.version == null ? put.version() : write.version;
             } else if (change instanceof Change.Removed<String, String> removed) {
                 changes.content.remove(removed.key());
+                checkCause(instance, removed);
                 writes.stream()
                         .filter(write -> write.value.isEmpty()
                                 && removed.version().equals(write.version)
@@ -72,6 +88,30 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         return topic;
     }
 
+    private static HeapBudget nearlyFullBudget() {
+        HeapBudget budget = new HeapBudget(1 << 20);
+        Replica ballast = Replica.empty(TopicConfig.of("ballast"), new NodeId("ballast", 1));
+        ballast.chargeTo(budget, HeapBudget.Kind.VALUE);
+        for (int i = 1; !budget.isNearlyFull(); i++) {
+            ballast.write(new PendingWrite(Bytes.utf8("k" + i), Bytes.utf8("v".repeat(4_000))), i, 0);
+        }
+        return budget;
+    }
+
+    /** "An owned value disappears when its owner leaves, restarts or is declared failed", and not before. */
+    private void checkCause(Instance instance, Change.Removed<String, String> removed) {
+        Write write = byValue.get(removed.previous());
+        if (removed.cause() == Change.Cause.OWNER_GONE && write != null && removed.version().equals(write.version)) {
+            Instance owner = write.writer;
+            long before = world.now() - 1;
+            // The element can precede the event of the member.
+            world.cluster.scheduler().schedule(() -> world.check(
+                    !instance.isUp() || !owner.isUp() || owner.isLeaving || !instance.hasListed(owner, before),
+                    "values: hidden although its owner is present",
+                    () -> instance + " emits " + removed), 1, TimeUnit.MILLISECONDS);
+        }
+    }
+
     private static String lastDigit(String value) {
         return value.substring(value.length() - 1);
     }
@@ -93,6 +133,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         write.isOwned = step.action() == Action.PUT_OWNED;
         write.lifetime = step.action() == Action.PUT_EXPIRING ? step.amount() : 0;
         byValue.put(value, write);
+        if (value.isEmpty() && before != null && isWithoutGap(topic, writeOf(before))) {
+            deleted.put(write, before);
+        }
         Mono<Version> call = switch (step.action()) {
             case REMOVE -> topic.remove(key);
             case PUT_OWNED -> topic.put(key, value, Put.owned());
@@ -108,6 +151,12 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                     "values: write loses against a seen one",
                     () -> write + " after " + before);
         }));
+    }
+
+    /** An entry that is held only beyond a gap may arrive again, like any other write, once its tombstone is purged. */
+    private static boolean isWithoutGap(Topic<String, String> topic, Write held) {
+        Version version = held.version;
+        return version != null && Internals.replicaOf(topic).watermark(version.origin()) >= version.timestamp();
     }
 
     /** Returns a write on the condition that the key has no value, or that a certain write to it was the last. */
@@ -180,6 +229,17 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     @Override
     public void settled() {
         super.settled();
+        // "A deleted value does not return, however long its holder was away", if the delete is on a disk.
+        if (holders().size() == plan.members() && holders().stream().allMatch(this::hasRoom)) {
+            deleted.forEach((removal, value) -> {
+                if (removal.isOnDisk) {
+                    world.check(
+                            holders().stream().noneMatch(member -> value.equals(topic(member).get(removal.key))),
+                            "values: deleted value returns from a disk",
+                            () -> value + " after " + removal);
+                }
+            });
+        }
         // A subscriber "never misses the latest value". "Each element equals the view's query, computed from scratch".
         for (Instance member : holders()) {
             for (Follower follower : followers.getOrDefault(member, List.of())) {

@@ -101,6 +101,12 @@ final class World implements AutoCloseable {
     /** The part of {@link #clockJumps} by which nodes without members have moved forward. */
     long clockJumpsAlone;
 
+    /** The last time at which a silent cut has begun. */
+    long silentlyCutAt = NEVER;
+
+    /** The last time at which a clock was moved. */
+    long clockSetAt = NEVER;
+
     FeatureStorm.Phase phase = FeatureStorm.Phase.FAULTS;
 
     /** Number of nodes that have been started. */
@@ -231,6 +237,11 @@ final class World implements AutoCloseable {
         return reached.contains(to.number);
     }
 
+    /** Returns since when messages from one node do not reach the other; {@code Long.MAX_VALUE} without a cut. */
+    long cutSince(Instance from, Instance to) {
+        return cutSince.getOrDefault(List.of(from.number, to.number), Long.MAX_VALUE);
+    }
+
     boolean isStrict() {
         return plan.seed() % 2 == 0;
     }
@@ -325,7 +336,7 @@ final class World implements AutoCloseable {
             }
             case LIMIT_LINE -> {
                 thinLines.add(instance.name);
-                cluster.bandwidth(instance.name, 40_000 + 4_000L * step.amount());
+                cluster.bandwidth(instance.name, 1_000L * step.amount());
             }
             case SET_CLOCK -> setClock(instance, step.amount());
             case SET_DISK -> setDisk(instance.number, Disk.values()[step.amount() % Disk.values().length]);
@@ -376,6 +387,9 @@ final class World implements AutoCloseable {
         }
         if (plan.has(Feature.RIGHTS)) {
             spec = spec.rights(Rights.ALL.with(FeedChecker.NAME, (node, topic) -> FeedChecker.accessOf(node, plan)));
+        }
+        for (Checker checker : checkers) {
+            spec = checker.configure(spec, Step.nameOf(number));
         }
         spec = spec.maxLinks(plan.maxLinks());
         if (plan.has(Feature.THIN_LINES) && plan.choose("small messages", 3) == 0) {
@@ -428,7 +442,7 @@ final class World implements AutoCloseable {
             checkers.forEach(checker -> checker.left(instance, since));
         };
         Consumer<Throwable> onFailure = notHandedOver -> {
-            instance.hasFailedToLeave = true;
+            instance.leaveFailure = notHandedOver;
             onEnd.run();
         };
         if (!reportsFailure) {
@@ -493,6 +507,7 @@ final class World implements AutoCloseable {
             clockJumpsAlone += instance.listedSince.isEmpty() ? Math.max(0, ahead - instance.clockAhead) : 0;
             largestClockLead = Math.max(largestClockLead, ahead);
         }
+        clockSetAt = ahead == instance.clockAhead ? clockSetAt : now();
         instance.clockAhead = ahead;
         cluster.setClock(instance.name, ofMillis(ahead));
     }
@@ -520,6 +535,7 @@ final class World implements AutoCloseable {
         if (from != to && latest.containsKey(from) && latest.containsKey(to)) {
             cutSince.putIfAbsent(List.of(from, to), now());
             if (step.isSilent()) {
+                silentlyCutAt = now();
                 cluster.cutSilently(Step.nameOf(from), Step.nameOf(to));
             } else {
                 cluster.cut(Step.nameOf(from), Step.nameOf(to));

@@ -30,6 +30,9 @@ final class Write {
     /** Whether the call has failed with an error that says that nothing was written. */
     boolean isRefused;
 
+    /** Whether this removes from a merging topic that is not ready. */
+    boolean isEarlyRemoval;
+
     boolean isOnDisk;
 
     /** Null while the call has not emitted it. */
