@@ -1,5 +1,6 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.BURST_WAS_RESTAMPED;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
@@ -52,11 +53,12 @@ final class BurstChecker implements Checker {
             if (change instanceof Change.Put<String, byte[]> put) {
                 Version before = reader.versions.put(put.key(), put.version());
                 reader.progressAt = world.now();
-                // A node whose clock was far ahead writes its values again with lower versions.
+                if (before != null) {
                 world.check(
-                        before == null || before.compareTo(put.version()) < 0 || world.clockJumps > 0,
-                        "bursts: value goes back",
+                        before.compareTo(put.version()) < 0 || BURST_WAS_RESTAMPED.appliesIf(world.clockJumps > 0),
+                        Check.BURSTS_VALUE_GOES_BACK,
                         () -> instance + " has " + put.version() + " after " + before);
+                }
             }
         });
     }
@@ -80,12 +82,13 @@ final class BurstChecker implements Checker {
         readers.forEach((instance, reader) -> {
             if (reader.versions.equals(newest)) {
                 reader.progressAt = world.now();
+                return;
             }
             // A writer behind a thin line shares it among all its receivers.
             long limit = World.SPREAD + 2_000L * readers.size();
             world.check(
-                    world.clockJumps > 0 || world.now() - Math.max(reader.progressAt, world.brokenAt) < limit,
-                    "bursts: transfer stands still",
+                    world.now() - Math.max(reader.progressAt, world.brokenAt) < limit || BURST_WAS_RESTAMPED.appliesIf(world.clockJumps > 0),
+                    Check.BURSTS_TRANSFER_STANDS_STILL,
                     () -> instance + " has received nothing since " + reader.progressAt);
         });
     }
@@ -102,6 +105,6 @@ final class BurstChecker implements Checker {
     public void settled() {
         Map<String, Version> newest = newest();
         readers.forEach((instance, reader) ->
-                world.check(reader.versions.equals(newest), "bursts: members differ", instance::toString));
+                world.check(reader.versions.equals(newest), Check.BURSTS_MEMBERS_DIFFER, instance::toString));
     }
 }

@@ -1,5 +1,11 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.ACK_FAILS_AFTER_A_FAULT;
+import static io.fluxgossip.storm.FeatureExemption.AWAITED_WRITER_HAS_CRASHED;
+import static io.fluxgossip.storm.FeatureExemption.CONVERGED_WITHOUT_A_FAILED_MEMBER;
+import static io.fluxgossip.storm.FeatureExemption.CONVERGED_IS_SILENT;
+import io.fluxgossip.storm.Coverage;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Ack;
@@ -25,8 +31,8 @@ final class ConfirmationChecker implements Checker {
     private final List<Wait> waits = new ArrayList<>();
     private final List<Barrier> barriers = new ArrayList<>();
 
-    /** A call that has not ended, with the condition under which it has to. */
-    private record Wait(Instance caller, String kind, Write write, BooleanSupplier isDue) {}
+    /** A call that has not ended, with the condition under which it need not. */
+    private record Wait(Instance caller, Check check, Write write, BooleanSupplier isExempt) {}
 
     ConfirmationChecker(World world, List<TopicChecker<?>> topics) {
         this.world = world;
@@ -72,8 +78,9 @@ final class ConfirmationChecker implements Checker {
         long listed = caller.isJoining() ? 1 : 1L + caller.node.currentMembers().size();
         long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L, 1L).get(variant);
         boolean isEasy = world.calmFor() > 4_000 && holders.size() == members.size() && members.size() >= needed;
-        Wait wait = new Wait(caller, "whenHeldBy", write, () -> true);
+        Wait wait = new Wait(caller, Check.ACK_NEVER_ENDS, write, () -> false);
         waits.add(wait);
+        Coverage.count(wait.check);
         topic.topic(caller)
                 .whenHeldBy(version, ack, ofMillis(world.plan.stretched(ACK_LIMIT)))
                 .doFinally(signal -> waits.remove(wait))
@@ -83,14 +90,13 @@ final class ConfirmationChecker implements Checker {
                             // "Each member that the Ack requires holds the write".
                             world.check(
                                     held.by().size() >= needed,
-                                    "ack: too few members",
+                                    Check.ACK_TOO_FEW_MEMBERS,
                                     () -> ack + " of " + listed + ": " + held);
                             members.stream()
                                     .filter(member -> held.by().contains(member.name))
                                     .forEach(member -> checkReceipt(topic, member, write));
                         },
                         error -> {
-                            // "A node whose other members have all failed [...] its acknowledged writes fail".
                             boolean mustSucceed = isEasy
                                     && (members.size() > 1 || !caller.hasSeenFailure || variant == 5)
                                     && caller.isUp()
@@ -98,40 +104,39 @@ final class ConfirmationChecker implements Checker {
                                     && holders.stream()
                                             .allMatch(member ->
                                                     member.isUp() && topic.hasRoom(member) && !topic.isFull(member));
-                            world.check(!mustSucceed, "ack: fails without a fault", () -> write + ": " + error);
+                            world.check(ACK_FAILS_AFTER_A_FAULT.appliesIf(!mustSucceed), Check.ACK_FAILS_WITHOUT_A_FAULT, () -> write + ": " + error);
                         });
     }
 
     /** A receipt also covers the earlier writes of the writer that are the last ones of their keys. */
     private static void checkReceipt(TopicChecker<?> topic, Instance member, Write write) {
-        topic.confirmed(member, write, "confirmed but not held");
+        topic.confirmed(member, write, Check.CONFIRMED_BUT_NOT_HELD);
         if (member.isUp() && topic.hasRoom(member) && !topic.isFull(member)) {
             topic.writes.stream()
                     .filter(earlier -> earlier.writer.equals(write.writer) && earlier.isOlderThan(write))
                     .filter(earlier -> topic.writesOf(earlier.key).allMatch(other -> other.equals(earlier) || other.isOlderThan(earlier)))
-                    .forEach(earlier -> topic.expect(member, earlier, "confirmed but not held"));
+                    .forEach(earlier -> topic.expect(member, earlier, Check.CONFIRMED_BUT_NOT_HELD));
         }
     }
 
     private void await(TopicChecker<?> topic, Write write, Version version, Instance caller) {
-        // It "waits until that write has arrived". "The write does not arrive if its writer crashes before it has sent
-        // it, or while the topic is full here."
+        // It "waits until that write has arrived".
         Wait wait = new Wait(
                 caller,
-                "await",
+                Check.AWAIT_NEVER_ENDS,
                 write,
-                () -> topic.hasRoom(caller)
-                        && (write.survives() || topic.shown(caller).contains(write)));
+                () -> NODE_LACKS_ROOM.appliesIf(!topic.hasRoom(caller))
+                        || AWAITED_WRITER_HAS_CRASHED.appliesIf(!write.survives() && !topic.shown(caller).contains(write)));
         waits.add(wait);
+        Coverage.count(wait.check);
         topic.topic(caller)
                 .await(version)
                 .doFinally(signal -> waits.remove(wait))
                 .subscribe(
                         arrived -> {
-                            // "When the call emits, this node holds that write or a newer one of its key", if "the
-                            // writer has not crashed before it had sent either".
-                            if (caller.isUp() && !write.writer.countsAsCrashed()) {
-                                topic.expect(caller, write, "awaited but not held");
+                            // "When the call emits, this node holds that write or a newer one of its key".
+                            if (caller.isUp()) {
+                                topic.expect(caller, write, Check.AWAITED_BUT_NOT_HELD, () -> AWAITED_WRITER_HAS_CRASHED.appliesIf(write.writer.countsAsCrashed()));
                             }
                         },
                         closed -> {});
@@ -154,8 +159,7 @@ final class ConfirmationChecker implements Checker {
     public void settled() {
         for (Wait wait : waits) {
             world.check(
-                    !wait.caller.isUp() || !wait.isDue.getAsBoolean(),
-                    wait.kind + " never ends",
+                    !wait.caller.isUp() || wait.isExempt.getAsBoolean(), wait.check,
                     () -> wait.caller + " waits for " + wait.write);
         }
         barriers.forEach(Barrier::settled);
@@ -189,19 +193,17 @@ final class ConfirmationChecker implements Checker {
         private void onElement(Map<String, String> state) {
             world.log(caller + " emits the converged state " + state);
             for (Instance member : holders) {
-                // "Failed members do not count". "A member that crashes [...] loses what it has confirmed".
-                if (member.isUp() && (member.equals(caller) || caller.hasListed(member, since - World.TICK))) {
-                    // "Each counted member holds every entry of an element, or a newer write of that key"
-                    state.values()
-                            .forEach(value -> values.expect(member, values.writeOf(value), "converged but not held"));
-                    // "The first element contains all that this node and the counted members held at the subscription"
-                    heldAtSubscription
-                            .getOrDefault(member, List.of())
-                            .forEach(write -> expectIn(state, write, "converged: no barrier"));
-                }
+                boolean counts = member.isUp() && (member.equals(caller) || caller.hasListed(member, since - World.TICK));
+                BooleanSupplier isExempt = () -> CONVERGED_WITHOUT_A_FAILED_MEMBER.appliesIf(!counts);
+                // "Each counted member holds every entry of an element, or a newer write of that key"
+                state.values().forEach(value -> values.expect(member, values.writeOf(value), Check.CONVERGED_BUT_NOT_HELD, isExempt));
+                // "The first element contains all that this node and the counted members held at the subscription"
+                heldAtSubscription
+                        .getOrDefault(member, List.of())
+                        .forEach(write -> expectIn(state, write, Check.CONVERGED_NO_BARRIER, isExempt));
             }
             if (last != null) {
-                last.values().forEach(value -> expectIn(state, values.writeOf(value), "converged: goes back"));
+                last.values().forEach(value -> expectIn(state, values.writeOf(value), Check.CONVERGED_GOES_BACK, () -> false));
             }
             heldAtSubscription.clear();
             last = state;
@@ -209,24 +211,23 @@ final class ConfirmationChecker implements Checker {
             since = world.now();
         }
 
-        private void expectIn(Map<String, String> state, Write write, String kind) {
-            world.check(
-                    values.accountsFor(caller, state.get(write.key), write),
-                    kind,
+        private void expectIn(Map<String, String> state, Write write, Check check, BooleanSupplier isExempt) {
+ world.check(values.accountsFor(caller, state.get(write.key), write) || isExempt.getAsBoolean(),
+                    check,
                     () -> caller + " emits " + state + " without " + write);
         }
 
         /** "When writes stop, the last element is the state of the members." */
         void settled() {
-            // Silent while "a member has not opened the topic", "a member refuses entries", or the node "has lost all
-            // other members (ISOLATED)".
-            boolean mayBeSilent = !caller.isUp()
-                    || (needsAll && values.holders().size() < world.members().size())
+            if (!caller.isUp()) {
+                return;
+            }
+            boolean mayBeSilent = (needsAll && values.holders().size() < world.members().size())
                     || !values.holders().stream().allMatch(values::hasRoom)
                     || caller.node.currentHealth().state() == Health.State.ISOLATED;
             world.check(
-                    mayBeSilent || values.topic(caller).snapshot().equals(last),
-                    "converged: out of date",
+                    values.topic(caller).snapshot().equals(last) || CONVERGED_IS_SILENT.appliesIf(mayBeSilent),
+                    Check.CONVERGED_OUT_OF_DATE,
                     () -> values.describe(caller) + ", and emitted " + last);
         }
     }

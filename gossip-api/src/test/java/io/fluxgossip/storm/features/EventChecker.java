@@ -1,5 +1,12 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.SLOW_SUBSCRIBER_MISSES_EVENTS;
+import static io.fluxgossip.storm.FeatureExemption.EVENTS_END_WITH_THEIR_SENDER;
+import static io.fluxgossip.storm.FeatureExemption.EVENTS_EXPIRE_AT_A_CLOCK_JUMP;
+import static io.fluxgossip.storm.FeatureExemption.EVENTS_DO_NOT_FIT;
+import static io.fluxgossip.storm.FeatureExemption.SUBSCRIBER_WAS_DISCONNECTED;
+import static io.fluxgossip.storm.FeatureExemption.EVENT_PRECEDES_THE_SUBSCRIPTION;
+import io.fluxgossip.storm.Coverage;
 import reactor.core.Disposable;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -144,6 +151,7 @@ final class EventChecker implements Checker {
     }
 
     private String nextPayload(Sender sender) {
+        Coverage.count(Check.EVENTS_PUBLISH_FAILS);
         return senders.indexOf(sender) + "/" + payloads++;
     }
 
@@ -163,8 +171,8 @@ final class EventChecker implements Checker {
     }
 
     private void onFailure(Sender sender, Throwable error) {
-        boolean isExpected = !sender.isOpen() || (isSmall && error instanceof GossipException);
-        world.check(isExpected, "events: publish fails", error::toString);
+        boolean isExpected = !sender.isOpen() || EVENTS_DO_NOT_FIT.appliesIf(isSmall && error instanceof GossipException);
+        world.check(isExpected, Check.EVENTS_PUBLISH_FAILS, error::toString);
     }
 
     @Override
@@ -248,7 +256,7 @@ final class EventChecker implements Checker {
             boolean isGenuine = event instanceof Event.Received<String> received
                     ? received.payload().startsWith(senders.indexOf(sender) + "/")
                     : event instanceof Event.Missed;
-            world.check(sender != null && isGenuine, "events: never published", event::toString);
+            world.check(sender != null && isGenuine, Check.EVENTS_NEVER_PUBLISHED, event::toString);
             if (sender != null && event instanceof Event.Received<String> received) {
                 from(sender).onReceived(sender.accept(received.payload(), true), received.number());
             } else if (sender != null && event instanceof Event.Missed<String> gap) {
@@ -280,8 +288,8 @@ final class EventChecker implements Checker {
         }
 
         void onReceived(Sent event, long number) {
-            check(event.index >= next && number == event.index + 1, "events: twice or out of order");
-            check(event.isFor(instance), "events: received by another member");
+            check(event.index >= next && number == event.index + 1, Check.EVENTS_TWICE_OR_OUT_OF_ORDER);
+            check(event.isFor(instance), Check.EVENTS_RECEIVED_BY_ANOTHER_MEMBER);
             checkNoneLost(event.index);
             checkNotTooMany(event.index);
             received.set(event.index);
@@ -293,19 +301,13 @@ final class EventChecker implements Checker {
             missed += count;
             checkNotTooMany(sender.sent.size());
             Sent oldest = sender.sent.get(Math.min(firstCountable(), sender.sent.size() - 1));
-            // An instance that is disconnected "for a shorter time, including the time to reconnect, receives
-            // everything afterwards, and so does a busy subscriber". Events are also missed if they "were lost with a
-            // crashed sender", or if "several nodes send more than fits". On a node whose clock jumps forward,
-            // "its events expire earlier".
-            boolean hasReason = (subscription.stream == Stream.SLOW && oldest.at <= world.now() - keep + World.TICK)
-                    || sender.instance.countsAsCrashed()
-                    || sender.closedAt < world.disturbedAt + World.SPREAD
-                    || world.clockJumps > 0
-                    || world.plan.has(Feature.BUDGETS)
-                    || isSmall
-                    || wasDisconnected(oldest)
-                    || firstCountable() < earlier;
-            check(hasReason, "events: missed without a reason");
+            boolean hasReason = SLOW_SUBSCRIBER_MISSES_EVENTS.appliesIf(subscription.stream == Stream.SLOW && oldest.at <= world.now() - keep + World.TICK)
+                    || EVENTS_END_WITH_THEIR_SENDER.appliesIf(sender.instance.countsAsCrashed() || sender.closedAt < world.disturbedAt + World.SPREAD)
+                    || EVENTS_EXPIRE_AT_A_CLOCK_JUMP.appliesIf(world.clockJumps > 0)
+                    || EVENTS_DO_NOT_FIT.appliesIf(isSmall || world.plan.has(Feature.BUDGETS))
+                    || SUBSCRIBER_WAS_DISCONNECTED.appliesIf(wasDisconnected(oldest))
+                    || EVENT_PRECEDES_THE_SUBSCRIPTION.appliesIf(firstCountable() < earlier);
+            check(hasReason, Check.EVENTS_MISSED_WITHOUT_A_REASON);
         }
 
         /** Whether the node may have been kept from an event. The world records only the absences of members. */
@@ -320,7 +322,7 @@ final class EventChecker implements Checker {
             for (Sent event : sender.sent.subList(earlier, sender.sent.size())) {
                 long age = world.now() - event.at;
                 if (age > CONNECTED && age < keep && event.isFor(instance) && event.at > world.clockSetAt + CLOCK_REVIEW) {
-                    check(received.get(event.index), "events: not received while connected");
+                    check(received.get(event.index), Check.EVENTS_NOT_RECEIVED_WHILE_CONNECTED);
                 }
             }
         }
@@ -330,18 +332,17 @@ final class EventChecker implements Checker {
             long skipped = IntStream.range(next > 0 ? next : earlier, index)
                     .filter(number -> sender.sent.get(number).isFor(instance))
                     .count();
-            check(missed >= skipped, "events: lost silently");
+            check(missed >= skipped, Check.EVENTS_LOST_SILENTLY);
         }
 
         void checkNotTooMany(int index) {
             if (missed > 0) {
-                check(index - missed >= firstCountable(), "events: Missed counts too many");
+                check(index - missed >= firstCountable(), Check.EVENTS_MISSED_COUNTS_TOO_MANY);
             }
         }
 
+        /** Returns the index of the first event that had not been received, or had not expired at the subscription. */
         private int firstCountable() {
-            // An earlier event may be counted if it "was published just before the subscription, and is still on its
-            // way", or if "the node needs longer than keep to reach the cluster, or joins a full topic".
             long expiredAt = subscription.at - keep - 2_000;
             return next > 0 ? next : (int) sender.sent.stream()
                     .limit(earlier)
@@ -351,10 +352,8 @@ final class EventChecker implements Checker {
                     .count();
         }
 
-        private void check(boolean holds, String kind) {
-            world.check(
-                    holds,
-                    kind,
+        private void check(boolean holds, Check check) {
+ world.check(holds, check,
                     () -> instance + " subscribed at " + subscription.at + " (" + subscription.stream + "), after "
                             + earlier + " of " + sender.sent.size() + " events of " + sender.instance
                             + "; received up to " + next + ", then missed " + missed);

@@ -53,9 +53,7 @@ public final class FeatureStorm implements Function<String, LongConsumer> {
         try (world) {
             run(world, addCheckers(world), last);
         } catch (RuntimeException | AssertionError failure) {
-            world.check(
-                    false,
-                    "throws " + failure.getClass().getSimpleName(),
+            world.report("throws " + failure.getClass().getSimpleName(),
                     () -> failure + " at "
                             + Stream.of(failure.getStackTrace()).limit(6).toList());
         }
@@ -83,7 +81,7 @@ public final class FeatureStorm implements Function<String, LongConsumer> {
         boolean isCalm = world.advanceUntil(() -> world.calmFor() > 5_000, REUNION);
         world.check(
                 isCalm,
-                "members do not find each other",
+                Check.MEMBERS_DO_NOT_FIND_EACH_OTHER,
                 () -> world.members().stream()
                         .map(member -> member + " lists "
                                 + member.node.currentMembers().stream()

@@ -53,7 +53,7 @@ class FeatureStormTest {
     @Test
     void firstSeedsKeepTheGuaranteesOfTheManual() {
         if (RANGE.isEmpty()) {
-            StormSeeds.each("storm of all features", FIRST_ROUNDS * ROUND.size(), List.of(), seed -> run(0, seed));
+            StormSeeds.each("storm of all features", FIRST_ROUNDS * ROUND.size(), List.of(Check.values()), seed -> run(0, seed));
             return;
         }
         Preset preset = Preset.valueOf(System.getProperty("storm.preset", "MIXED"));
@@ -69,7 +69,7 @@ class FeatureStormTest {
     @DisabledIfSystemProperty(named = "storm.range", matches = ".+")
     void furtherSeedsKeepTheGuaranteesOfTheManual() {
         StormSeeds.each(
-                "further storm of all features", FURTHER_ROUNDS * ROUND.size(), List.of(), seed -> run(FIRST_ROUNDS, seed));
+                "further storm of all features", FURTHER_ROUNDS * ROUND.size(), List.of(Check.values()), seed -> run(FIRST_ROUNDS, seed));
     }
 
     @Test

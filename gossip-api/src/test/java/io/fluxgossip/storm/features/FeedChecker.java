@@ -1,5 +1,6 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.FAULT_DELAYS_THE_WRITE;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Codec;
@@ -133,20 +134,17 @@ final class FeedChecker implements Checker {
     @Override
     public void observe() {
         topics.keySet().removeIf(instance -> !instance.isUp() || instance.isLeaving);
-        topics.forEach((instance, topic) -> world.check(
-                accessOf(instance) != Access.NONE || topic.size() == 0,
-                "feed: is read without the right",
-                instance::toString));
+        topics.keySet().stream().filter(instance -> accessOf(instance) == Access.NONE)
+                .forEach(instance -> world.check(topicOf(instance).size() == 0, Check.FEED_IS_READ_WITHOUT_THE_RIGHT, instance::toString));
         List<Sent> due = onTheirWay.stream()
                 .filter(sent -> world.now() - sent.at >= PROMPT + world.roundTrips(3))
                 .toList();
         onTheirWay.removeAll(due);
         for (Sent sent : due) {
-            topics.forEach((instance, topic) -> world.check(
-                    !mustHoldAll(instance)
-                            || !isCalmFor(world.now() - sent.at)
-                            || Objects.requireNonNullElse(topic.get(sent.key), 0) >= sent.value,
-                    "feed: write is late",
+            topics.keySet().stream().filter(this::mustHoldAll).forEach(instance -> world.check(
+                    Objects.requireNonNullElse(topicOf(instance).get(sent.key), 0) >= sent.value
+                            || FAULT_DELAYS_THE_WRITE.appliesIf(!isCalmFor(world.now() - sent.at)),
+                    Check.FEED_WRITE_IS_LATE,
                     () -> instance + " lacks " + sent));
         }
     }
@@ -154,14 +152,14 @@ final class FeedChecker implements Checker {
     /** A member that may only read passes nothing on, so it may hold more than the others. */
     @Override
     public void settled() {
-        topics.keySet().forEach(member -> world.check(ready.contains(member), "feed: never ready", member::toString));
+        topics.keySet().forEach(member -> world.check(ready.contains(member), Check.FEED_NEVER_READY, member::toString));
         topics.forEach((writer, written) -> topics.forEach((reader, read) -> world.check(
                 !mayWrite(writer)
                         || !mustHoldAll(reader)
                         || (mayWrite(reader)
                                 ? read.snapshot().equals(written.snapshot())
                                 : read.keys().containsAll(written.keys())),
-                "feed: members differ",
+                Check.FEED_MEMBERS_DIFFER,
                 () -> reader + " has " + read.snapshot() + ", and " + writer + " has " + written.snapshot())));
     }
 }

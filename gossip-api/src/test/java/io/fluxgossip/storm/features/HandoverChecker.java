@@ -1,5 +1,7 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_NEEDS_AN_UNREACHABLE_MEMBER;
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_AFTER_A_SILENT_CUT;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
@@ -15,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -139,25 +140,27 @@ final class HandoverChecker implements Checker {
     @Override
     public void left(Instance leaver, long since) {
         Throwable failure = leaver.leaveFailure;
+        world.check(
+                failure == null || LEAVE_NEEDS_AN_UNREACHABLE_MEMBER.appliesIf(
+                        neededInVain.stream().anyMatch(member -> String.valueOf(failure.getMessage()).contains(member + " "))),
+                Check.HANDOVER_FAILS_WITHOUT_NEED,
+                () -> leaver + " needed " + neededInVain + ": " + failure);
         if (failure != null) {
-            String message = Objects.toString(failure.getMessage());
-            world.check(
-                    neededInVain.stream().anyMatch(member -> message.contains(member + " ")),
-                    "handover: fails without need",
-                    () -> leaver + " needed " + neededInVain + ": " + message);
             return;
         }
-        if (neededInVain.isEmpty()) {
-            // An exchange that the cut interrupts times out after 2 s. Only the next one, 4 s later, proves silence.
-            long limit = since < world.silentlyCutAt + HALF_OPEN ? 2_000 + 4_000 + 3_000 : 3_000;
-            world.check(world.now() - since <= limit, "handover: is late", () -> leaver + " began at " + since);
-        }
+        long time = world.now() - since;
+        world.check(
+                time <= 3_000
+                        || LEAVE_NEEDS_AN_UNREACHABLE_MEMBER.appliesIf(!neededInVain.isEmpty())
+                        || LEAVE_AFTER_A_SILENT_CUT.appliesIf(since < world.silentlyCutAt + HALF_OPEN && time <= 2_000 + 4_000 + 3_000),
+                Check.HANDOVER_IS_LATE,
+                () -> leaver + " began at " + since);
         held.forEach((topic, keys) -> {
             List<Instance> keepers = holdersOf(topic).stream().filter(topic::mayBeWrittenBy).toList();
             if (topic.mayBeWrittenBy(leaver) && !keepers.isEmpty()) {
                 world.check(
                         keys.stream().allMatch(key -> keepers.stream().anyMatch(keeper -> topic.on(keeper).containsKey(key))),
-                        "handover: loses a value",
+                        Check.HANDOVER_LOSES_A_VALUE,
                         () -> leaver + " had " + keys + " in " + topic.spec.name());
             }
         });

@@ -1,5 +1,14 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.FULL_MEMBER_IS_OFFERED_ENTRIES_LATE;
+import static io.fluxgossip.storm.FeatureExemption.READER_HOLDS_MORE;
+import static io.fluxgossip.storm.FeatureExemption.STATES_OF_FULL_MEMBERS_DIFFER;
+import static io.fluxgossip.storm.FeatureExemption.PURGED_OWNED_VALUE_IS_OFFERED;
+import static io.fluxgossip.storm.FeatureExemption.CLEANUP_IS_STILL_SPREADING;
+import io.fluxgossip.storm.Coverage;
+import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,8 +35,6 @@ final class IdleChecker {
     /** The built-in topic, and those of the shards and the singleton. */
     private static final int HIDDEN_TOPICS = 3;
 
-    private static final String PUSHED = "idle: entries are pushed";
-
     private final World world;
     private final List<TopicChecker<?>> topics;
 
@@ -41,33 +48,28 @@ final class IdleChecker {
 
     void check() {
         askForSizes();
-        Map<String, String> excess = excessTraffic();
+        Map<Check, String> excess = excessTraffic();
         // Both the clean-up of merging topics and the retention of its deletes grow with the interval.
         for (long end = world.now() + world.plan.stretched(AGEING);
                 world.now() < end && !leftovers().isEmpty(); ) {
             askForSizes();
             world.advance(10_000);
         }
-        leftovers().forEach((kind, message) -> world.check(false, kind, () -> message));
-        // A node that is short of heap purges the entry of a crashed owner, which the others offer until they forget
-        // it.
+        leftovers().forEach((check, message) -> world.check(false, check, () -> message));
         if (!excess.isEmpty()
-                && Stream.of(Feature.BUDGETS, Feature.OWNERS, Feature.SHORT_RETENTION)
-                        .allMatch(world.plan::has)) {
+                && PURGED_OWNED_VALUE_IS_OFFERED.appliesIf(Stream.of(Feature.BUDGETS, Feature.OWNERS, Feature.SHORT_RETENTION)
+                        .allMatch(world.plan::has))) {
             world.advance(Math.max(0, world.crashedAt + world.plan.forgetAfter() - world.now()));
         }
-        // A clean-up write may still be spreading.
-        for (long retries = world.plan.stretched(3); retries > 0 && !excess.isEmpty(); retries--) {
+        for (long retries = world.plan.stretched(3); !excess.isEmpty() && CLEANUP_IS_STILL_SPREADING.appliesIf(retries > 0); retries--) {
             excess = excessTraffic();
         }
-        // A member with little room requests refused entries again "only at the 1st, 2nd, 4th, 8th... check". With few
-        // links they are pushed later, whenever it meets a member that holds them. No other kind of traffic gets this
-        // time.
+        // No other kind of traffic gets this time.
         long windows = world.plan.has(Feature.FEW_LINKS) && !hasEveryMemberRoom() ? world.plan.stretched(7) : 0;
-        for (; windows > 0 && excess.keySet().equals(Set.of(PUSHED)); windows--) {
+        for (; excess.keySet().equals(Set.of(Check.IDLE_ENTRIES_ARE_PUSHED)) && FULL_MEMBER_IS_OFFERED_ENTRIES_LATE.appliesIf(windows > 0); windows--) {
             excess = excessTraffic();
         }
-        excess.forEach((kind, message) -> world.check(false, kind, () -> message));
+        excess.forEach((check, message) -> world.check(false, check, () -> message));
     }
 
     private void askForSizes() {
@@ -84,37 +86,39 @@ final class IdleChecker {
     }
 
     /** Returns the state that should be gone by now, by kind of violation. */
-    private Map<String, String> leftovers() {
-        Map<String, String> found = new TreeMap<>();
+    private Map<Check, String> leftovers() {
+        Map<Check, String> found = new TreeMap<>();
         for (Instance member : world.members()) {
-            if (member.total("members") != world.members().size() - 1) {
-                found.put("age: members remain", member + " counts " + member.total("members"));
-            }
-            if (member.gauge("keys", "events") > 0) {
-                found.put("age: events remain", member + " keeps " + member.gauge("keys", "events"));
+            expect(found, member.total("members") == world.members().size() - 1, Check.AGE_MEMBERS_REMAIN, () -> member + " counts " + member.total("members"));
+            if (member.topics.containsKey("events")) {
+                expect(found, member.gauge("keys", "events") == 0, Check.AGE_EVENTS_REMAIN, () -> member + " keeps " + member.gauge("keys", "events"));
             }
             if (!world.plan.has(Feature.SHORT_RETENTION)) {
                 continue;
             }
             for (String topic : member.topics.keySet()) {
+                long tombstones = member.gauge("tombstones", topic);
                 // "The members remember the number of its last event for a day."
-                if (member.gauge("tombstones", topic) > (topic.equals("events") ? world.starts : 0)) {
-                    found.put(
-                            "age: tombstones remain",
-                            member + " has " + member.gauge("tombstones", topic) + " in " + topic);
-                }
+                expect(found, tombstones <= (topic.equals("events") ? world.starts : 0), Check.AGE_TOMBSTONES_REMAIN, () -> member + " has " + tombstones + " in " + topic);
             }
             for (TopicChecker<?> topic : topics) {
-                long held = bytes.getOrDefault(List.of(member.name, topic.name), 0L);
-                if (topic.holders().contains(member)
-                        && topic.holders().stream().allMatch(topic::hasRoom)
-                        && held > ENTRY_BYTES * topic.entriesNeeded(member)) {
-                    found.put(
-                            "age: entries remain in " + topic.name, topic.describe(member) + " in " + held + " bytes");
+                Long held = bytes.get(List.of(member.name, topic.name));
+                if (held != null && topic.holders().contains(member)) {
+                    expect(found,
+                            held <= ENTRY_BYTES * topic.entriesNeeded(member) || NODE_LACKS_ROOM.appliesIf(!topic.holders().stream().allMatch(topic::hasRoom)),
+                            Check.AGE_ENTRIES_REMAIN,
+                            () -> topic.name + ": " + topic.describe(member) + " in " + held + " bytes");
                 }
             }
         }
         return found;
+    }
+
+    private static void expect(Map<Check, String> found, boolean holds, Check check, Supplier<String> message) {
+        Coverage.count(check);
+        if (!holds) {
+            found.put(check, message.get());
+        }
     }
 
     private boolean hasEveryMemberRoom() {
@@ -124,44 +128,35 @@ final class IdleChecker {
     }
 
     /** Measures one window, and returns the traffic that an idle cluster should not have, by kind of violation. */
-    private Map<String, String> excessTraffic() {
+    private Map<Check, String> excessTraffic() {
         Map<String, Long> before = totals();
         world.advance(WINDOW * 1_000L);
         Map<String, Long> growth = new TreeMap<>(totals());
         growth.replaceAll((meter, total) -> total - before.getOrDefault(meter, 0L));
         ToLongFunction<String> grown = meter -> growth.getOrDefault(meter, 0L);
-        Map<String, Boolean> holds = new TreeMap<>();
-        boolean hasEveryMemberRoom = hasEveryMemberRoom();
-        // If a reader holds a write that no writer has, "exchanges with them keep finding that difference".
+        boolean lacksRoom = !hasEveryMemberRoom();
         boolean doesReaderHoldMore = world.checkers.stream()
                 .anyMatch(checker -> checker instanceof FeedChecker feed && feed.doesReaderHoldMore());
-        // "A full member behind full neighbours is sent a write only when it first meets a member that holds it."
-        boolean mayOfferLate = !hasEveryMemberRoom
+        boolean mayOfferLate = lacksRoom
                 && (world.plan.has(Feature.TOPOLOGIES)
                         || (world.plan.has(Feature.LARGE_CLUSTER) && grown.applyAsLong("dials") > 0));
-        holds.put("idle: entries are written", grown.applyAsLong("entries.applied") == 0);
-        holds.put(PUSHED, grown.applyAsLong("entries.pushed") == 0 || mayOfferLate || doesReaderHoldMore);
-        holds.put("idle: journal grows", grown.applyAsLong("journal.bytes") <= 0);
-        // "Only if the summary differs, each topic is compared on its own", and it does while states differ.
-        if (hasEveryMemberRoom && !doesReaderHoldMore) {
-            double exchanges = expectedExchanges(world.instances());
-            double ofMembers = expectedExchanges(world.members());
-            String kind =
-                    world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
-            holds.put(kind, grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
-            // "Beyond a round trip of 500 ms, probes time out before their answers arrive, and are repeated."
-            double messagesPerExchange = world.roundTrips(1) > 500 ? 5 : 3;
-            holds.put("idle: too many messages", grown.applyAsLong("messages") <= messagesPerExchange * exchanges);
-
-            // Exchanges use "the open connections; one exchange in twenty opens another".
-            holds.put("idle: too many dials", grown.applyAsLong("dials") <= exchanges / 4);
-            growth.put("expected exchanges", (long) exchanges);
-        }
+        BooleanSupplier doStatesDiffer = () -> STATES_OF_FULL_MEMBERS_DIFFER.appliesIf(lacksRoom) || READER_HOLDS_MORE.appliesIf(doesReaderHoldMore);
+        double exchanges = expectedExchanges(world.instances());
+        growth.put("expected exchanges", (long) exchanges);
         world.log("traffic of " + WINDOW + " s: " + growth);
-        Map<String, String> found = new TreeMap<>();
-        holds.entrySet().stream()
-                .filter(entry -> !entry.getValue())
-                .forEach(entry -> found.put(entry.getKey(), "in " + WINDOW + " s: " + growth));
+        Supplier<String> message = () -> "in " + WINDOW + " s: " + growth;
+
+        Map<Check, String> found = new TreeMap<>();
+        expect(found, grown.applyAsLong("entries.applied") == 0, Check.IDLE_ENTRIES_ARE_WRITTEN, message);
+        expect(found, grown.applyAsLong("entries.pushed") == 0 || FULL_MEMBER_IS_OFFERED_ENTRIES_LATE.appliesIf(mayOfferLate) || READER_HOLDS_MORE.appliesIf(doesReaderHoldMore), Check.IDLE_ENTRIES_ARE_PUSHED, message);
+        expect(found, grown.applyAsLong("journal.bytes") <= 0, Check.IDLE_JOURNAL_GROWS, message);
+        expect(found, grown.applyAsLong("exchanges.started") <= 1.2 * expectedExchanges(world.members()) || doStatesDiffer.getAsBoolean(),
+                world.plan.has(Feature.OBSERVERS) ? Check.OBSERVER_MEMBERS_EXCHANGE_MORE : Check.IDLE_TOO_MANY_EXCHANGES, message);
+        // "Beyond a round trip of 500 ms, probes time out before their answers arrive, and are repeated."
+        double messagesPerExchange = world.roundTrips(1) > 500 ? 5 : 3;
+        expect(found, grown.applyAsLong("messages") <= messagesPerExchange * exchanges || doStatesDiffer.getAsBoolean(), Check.IDLE_TOO_MANY_MESSAGES, message);
+        // Exchanges use "the open connections; one exchange in twenty opens another".
+        expect(found, grown.applyAsLong("dials") <= exchanges / 4 || doStatesDiffer.getAsBoolean(), Check.IDLE_TOO_MANY_DIALS, message);
         return found;
     }
 

@@ -1,5 +1,7 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
+import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.Codec;
@@ -190,7 +192,7 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         List<Write> shown = new ArrayList<>();
         for (String item : itemsOf(value)) {
             List<Write> carriers = carriers(key, item);
-            world.check(!carriers.isEmpty(), name + ": item that was never written", () -> describe(instance));
+            world.check(!carriers.isEmpty(), name, Check.ITEM_THAT_WAS_NEVER_WRITTEN, () -> describe(instance));
             if (carriers.size() == 1) {
                 shown.addAll(carriers);
             }
@@ -200,9 +202,6 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
 
     @Override
     boolean accountsFor(Instance instance, @Nullable Object value, Write write) {
-        if (mayHaveEnded(instance, write)) {
-            return true;
-        }
         Set<String> items = itemsOf(value);
         Effect effect = effect(write);
         boolean lacksRemoved = effect.removed.stream()
@@ -212,13 +211,13 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
                                 .filter(other -> other.holders.getOrDefault(instance, Long.MAX_VALUE) < world.now())
                                 .filter(other -> effect(other).removed.contains(item) && !mayHaveEnded(instance, other))
                                 .noneMatch(other -> isRemoved(instance, carrier, other))));
-        return hasCarried(instance, items, write, new HashMap<>()) && lacksRemoved;
+        return hasCarried(instance, items, write, new HashMap<>()) && (lacksRemoved || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, write)));
     }
 
     /** Whether a node that holds the removal must not show the items of the carrier that it has removed. */
     private boolean isRemoved(Instance instance, Write carrier, Write removal) {
         return effect(removal).certainly.contains(carrier)
-                && (hasHeldInTurn(instance, carrier, removal) || !mayBeForgotten(removal));
+                && (hasHeldInTurn(instance, carrier, removal) || !DELETE_MAY_BE_FORGOTTEN.appliesIf(mayBeForgotten(removal)));
     }
 
     /**
@@ -231,11 +230,11 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     private boolean hasCarried(Instance instance, Set<String> items, Write write, Map<Write, Boolean> known) {
         Boolean result = known.get(write);
         if (result == null) {
-            result = mayHaveEnded(instance, write)
-                    || effect(write).carried.stream()
+            result = effect(write).carried.stream()
                             .allMatch(item -> items.contains(item)
                                     || removersOf(write, item)
-                                            .anyMatch(later -> hasCarried(instance, items, later, known)));
+                                            .anyMatch(later -> hasCarried(instance, items, later, known)))
+ || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, write));
             known.put(write, result);
         }
         return result;

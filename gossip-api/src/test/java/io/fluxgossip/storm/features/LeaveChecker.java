@@ -1,5 +1,8 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_OF_A_READER;
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_A_DISK;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Topic;
@@ -82,39 +85,34 @@ final class LeaveChecker implements Checker {
         if (!isUndisturbedSince(since) || receivers.isEmpty()) {
             return;
         }
-        boolean mayWait = mayWait(leaver, since);
         // "A handover compares 4,096 keys in each round trip", and does so again after the last writes.
         long limit = LIMIT
                 + world.roundTrips(24)
                 + 2L * keys / 4_096 * (world.roundTrips(1) + 2L * world.plan.localLatency());
-        world.check(mayWait || world.now() - since < limit, "leave: is late", () -> leaver + " began at " + since);
-        // The members accept no write of a reader.
-        if (writes != null
-                && leaver.leaveFailure == null
-                && FeedChecker.accessOf(leaver.name, world.plan) != Access.READ) {
+        world.check(world.now() - since < limit || mayWait(leaver, since), Check.LEAVE_IS_LATE, () -> leaver + " began at " + since);
+        if (writes != null && leaver.leaveFailure == null) {
             world.check(
                     receivers.stream()
                             .anyMatch(member ->
                                     SteadyWrites.countLacking(member.node.topic(spec), writes.completedOn(leaver.node))
-                                            == 0),
-                    "leave: loses completed writes",
+                                            == 0) || LEAVE_OF_A_READER.appliesIf(isReader(leaver)),
+                    Check.LEAVE_LOSES_COMPLETED_WRITES,
                     leaver::toString);
         }
     }
 
     private boolean mayWait(Instance leaver, long since) {
-        // Holders get the entries "if they have room for them".
         boolean lacksRoom = !world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
                 || world.members().stream()
                         .anyMatch(member -> (world.plan.has(Feature.LIMITS) || world.plan.has(Feature.BUDGETS))
                                 && member.hasLackedRoom());
-        // A reader's "leave() waits until they have them from a writer, or until its time limit."
-        boolean isReader = FeedChecker.accessOf(leaver.name, world.plan) == Access.READ || RightsChecker.isReader(leaver.name, world.plan);
-        // "With durable(), a member acknowledges a write only when it is on that member's disk." After a fault it
-        // "tries to store again every 5 s". "A node that is closing also stops waiting for the disk after these 30 s."
         boolean waitsForDisk = world.plan.has(Feature.DURABLE)
                 && Stream.concat(Stream.of(leaver), world.members().stream())
                         .anyMatch(member -> member.diskStalledAt >= since - 5_000 - World.TICK);
-        return lacksRoom || isReader || waitsForDisk;
+        return LEAVE_WAITS_FOR_ROOM.appliesIf(lacksRoom) || LEAVE_OF_A_READER.appliesIf(isReader(leaver)) || LEAVE_WAITS_FOR_A_DISK.appliesIf(waitsForDisk);
+    }
+
+    private boolean isReader(Instance leaver) {
+        return FeedChecker.accessOf(leaver.name, world.plan) == Access.READ || RightsChecker.isReader(leaver.name, world.plan);
     }
 }

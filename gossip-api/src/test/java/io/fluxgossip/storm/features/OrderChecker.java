@@ -1,5 +1,7 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.READER_OF_STEPS_WAS_AWAY;
+import static io.fluxgossip.storm.FeatureExemption.TWO_MIRRORS_HAVE_RUN;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -152,15 +154,14 @@ final class OrderChecker implements Checker {
             if (!own.isEmpty()) {
                 world.check(
                         writer.states.contains(own) || wasAwayTooLong(),
-                        "order: state that the writer never had",
+                        Check.ORDER_STATE_THAT_THE_WRITER_NEVER_HAD,
                         () -> reader + " has " + own + ", which is none of " + writer.states);
             }
         }
     }
 
-    /** A reader that "was away for longer than tombstoneTtl, can see a part of a step". */
     private boolean wasAwayTooLong() {
-        return world.hadAbsence(world.plan.retention(), 0);
+        return READER_OF_STEPS_WAS_AWAY.appliesIf(world.hadAbsence(world.plan.retention(), 0));
     }
 
     /** Mirrors a table that has a new revision at each start, and at each poll until the faults are over. */
@@ -199,10 +200,9 @@ final class OrderChecker implements Checker {
                         .anyMatch(revision ->
                                 state.entrySet().containsAll(table(revision).entrySet()))
                 && revisions.stream().map(readBy::get).distinct().count() == revisions.size();
-        // The guarantee needs that "one node at a time writes a key".
         world.check(
-                isWhole || hasHadTwoMirrors || wasAwayTooLong(),
-                "order: torn mirror",
+ isWhole || TWO_MIRRORS_HAVE_RUN.appliesIf(hasHadTwoMirrors) || wasAwayTooLong(),
+                Check.ORDER_TORN_MIRROR,
                 () -> reader + " has " + new TreeMap<>(state));
     }
 
@@ -216,7 +216,7 @@ final class OrderChecker implements Checker {
                     running.stream().allMatch(writer -> writer.ownRowsIn(rows).equals(writer.states.getLast()))
                             && rows.equals(running.getFirst().rows.snapshot())
                             && reader.board.snapshot().equals(running.getFirst().board.snapshot()),
-                    "order: step does not arrive",
+                    Check.ORDER_STEP_DOES_NOT_ARRIVE,
                     () -> reader.prefix + " has " + rows + " and " + reader.board.snapshot());
             checkBoard(reader.prefix, reader.board.snapshot());
         }

@@ -1,5 +1,6 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.PUSH_REPAIRS_THE_TREE;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
@@ -103,7 +104,7 @@ final class RightsChecker implements Checker {
         copy.events.payloads().subscribe(copy.received::add);
         List.of(copy.values, copy.sums, copy.events)
                 .forEach(topic -> topic.ready().subscribe(null, closed -> {}, () -> world.check(
-                        topic.mode().equals(mode), "rights: ready in another mode", instance::toString)));
+                        topic.mode().equals(mode), Check.RIGHTS_READY_IN_ANOTHER_MODE, instance::toString)));
     }
 
     private List<Copy> running() {
@@ -146,15 +147,15 @@ final class RightsChecker implements Checker {
         boolean isDirect = plan.members() < 32 && !plan.has(Feature.ZONES) && !usesTree;
         long limit = mode.pushes() && (doRulesAgree() || isDirect) ? 100 : doRulesAgree() ? 10_000 : 30_000;
         world.check(
-                delay <= limit || (mayGraft && delay <= limit + GRAFT_AFTER),
-                "rights: write is late",
+                delay <= limit || PUSH_REPAIRS_THE_TREE.appliesIf(mayGraft && delay <= limit + GRAFT_AFTER),
+                Check.RIGHTS_WRITE_IS_LATE,
                 () -> key + " took " + delay + " ms in " + mode + " with " + rules);
         mayGraft &= delay <= limit;
     }
 
     @Override
     public void left(Instance leaver, long since) {
-        world.check(leaver.leaveFailure == null, "rights: leave fails", () -> leaver + ": " + leaver.leaveFailure);
+        world.check(leaver.leaveFailure == null, Check.RIGHTS_LEAVE_FAILS, () -> leaver + ": " + leaver.leaveFailure);
     }
 
     @Override
@@ -169,14 +170,14 @@ final class RightsChecker implements Checker {
         for (Copy copy : running()) {
             world.check(
                     copy.received.stream().allMatch(key -> Collections.frequency(copy.received, key) == 1),
-                    "events: twice or out of order",
+                    Check.EVENTS_TWICE_OR_OUT_OF_ORDER,
                     copy.received::toString);
         }
         if (doRulesAgree()) {
-            world.check(refusals() == 0, "rights: wrong number of refusals", () -> refusals() + " without a cause");
+            world.check(refusals() == 0, Check.RIGHTS_WRONG_NUMBER_OF_REFUSALS, () -> refusals() + " without a cause");
             world.cluster.await(read.put("forbidden", "v"));
             world.advance(5_000);
-            world.check(refusals() > 0, "rights: wrong number of refusals", () -> "none for the write of a reader");
+            world.check(refusals() > 0, Check.RIGHTS_WRONG_NUMBER_OF_REFUSALS, () -> "none for the write of a reader");
             expectHolders("forbidden", 1);
         }
     }
@@ -187,6 +188,6 @@ final class RightsChecker implements Checker {
 
     private void expectHolders(String key, int expected) {
         long holders = running().stream().filter(copy -> copy.values.containsKey(key)).count();
-        world.check(holders == expected, "rights: wrong holders", () -> holders + " hold " + key + ", not " + expected);
+        world.check(holders == expected, Check.RIGHTS_WRONG_HOLDERS, () -> holders + " hold " + key + ", not " + expected);
     }
 }

@@ -1,5 +1,8 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.FAULT_DELAYS_THE_WRITE;
+import static io.fluxgossip.storm.FeatureExemption.ROOM_LEAVE_FAILS_AFTER_A_FAULT;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -114,7 +117,7 @@ final class RoomChecker implements Checker {
             holder.isReady = true;
             before.forEach((other, keys) -> {
                 if (other.isOpen()) {
-                    expect(holder, keys, holder.openedAt, "ready without a write");
+                    expect(holder, keys, holder.openedAt, Check.ROOMS_READY_WITHOUT_A_WRITE);
                 }
             });
         });
@@ -128,28 +131,27 @@ final class RoomChecker implements Checker {
         List<Holder> successors = holdersOf(holder.topic.name()).stream()
                 .filter(other -> other.isReady)
                 .toList();
-        // It fails "if it takes values that no other member holds, while a member that could take them is silent".
+        Coverage.count(Check.ROOMS_A_LEAVE_FAILS_WITHOUT_A_FAULT);
         Consumer<Throwable> onFailure = failure -> {
             holder.isClosed = true;
             world.check(
-                    Math.max(world.disturbedAt, world.crashedAt) >= 0 || world.plan.has(Feature.BUDGETS),
-                    "rooms: a leave fails without a fault",
+                    ROOM_LEAVE_FAILS_AFTER_A_FAULT.appliesIf(Math.max(world.disturbedAt, world.crashedAt) >= 0),
+                    Check.ROOMS_A_LEAVE_FAILS_WITHOUT_A_FAULT,
                     () -> holder + ": " + failure);
         };
         holder.topic.leave().subscribe(null, onFailure, () -> {
             holder.isClosed = true;
             if (holder.instance.isUp() && !holder.instance.isLeaving) {
-                successors.forEach(other -> expect(other, keys, since, "closed without handover"));
+                successors.forEach(other -> expect(other, keys, since, Check.ROOMS_CLOSED_WITHOUT_HANDOVER));
             }
         });
     }
 
     /** Demands that a holder has these keys, unless there was a fault shortly before that time or since. */
-    private void expect(Holder holder, Set<String> keys, long since, String kind) {
-        if (holder.isOpen()
-                && world.calmFor() > world.now() - since + World.CATCH_UP
-                && world.disturbedAt < since - World.SPREAD) {
-            world.check(holder.keys().containsAll(keys), "rooms: " + kind, () -> holder + " lacks some of " + keys);
+    private void expect(Holder holder, Set<String> keys, long since, Check check) {
+        if (holder.isOpen() && !keys.isEmpty()) {
+            boolean isCalm = world.calmFor() > world.now() - since + World.CATCH_UP && world.disturbedAt < since - World.SPREAD;
+            world.check(holder.keys().containsAll(keys) || FAULT_DELAYS_THE_WRITE.appliesIf(!isCalm), check, () -> holder + " lacks some of " + keys);
         }
     }
 
@@ -166,7 +168,7 @@ final class RoomChecker implements Checker {
                         .collect(Collectors.toSet());
                 holdersOf(holder.topic.name()).stream()
                         .filter(other -> other.openedAt < due)
-                        .forEach(other -> expect(other, old, due, "write is late"));
+                        .forEach(other -> expect(other, old, due, Check.ROOMS_WRITE_IS_LATE));
             }
         }
     }
@@ -182,11 +184,11 @@ final class RoomChecker implements Checker {
     @Override
     public void settled() {
         for (Holder holder : holders) {
-            world.check(holder.isReady && !holder.isClosing, "rooms: a wait never ends", holder::toString);
+            world.check(holder.isReady && !holder.isClosing, Check.ROOMS_A_WAIT_NEVER_ENDS, holder::toString);
             holdersOf(holder.topic.name())
                     .forEach(other -> world.check(
                             other.keys().equals(holder.keys()),
-                            "rooms: holders differ",
+                            Check.ROOMS_HOLDERS_DIFFER,
                             () -> holder + ", but " + other));
         }
         List<Instance> members = world.members();

@@ -1,5 +1,7 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.STALENESS_WITHOUT_AN_ABSENT_HOLDER;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Ack;
@@ -177,15 +179,19 @@ final class StalenessChecker implements Checker {
             List<String> lacking = own.lackingOf(copy, then);
             held += lacking.isEmpty() ? 1 : 0;
             boolean counts = other.isUp() && !other.isLeaving && instance.hasListed(other, then);
+            if (own.isFreshWithHolders) {
             world.check(
-                    !own.isFreshWithHolders || !counts || lacking.isEmpty(),
-                    "staleness: fresh without the writes of a holder",
+                    lacking.isEmpty() || STALENESS_WITHOUT_AN_ABSENT_HOLDER.appliesIf(!counts),
+                    Check.STALENESS_FRESH_WITHOUT_THE_WRITES_OF_A_HOLDER,
                     () -> instance + " lacks " + lacking + " of " + other + " at " + then);
+            }
         }
+        if (own.isFreshWithQuorum) {
         world.check(
-                !own.isFreshWithQuorum || held >= quorum,
-                "staleness: fresh without the writes of a quorum",
+                held >= quorum,
+                Check.STALENESS_FRESH_WITHOUT_THE_WRITES_OF_A_QUORUM,
                 () -> instance + " holds the state of fewer than " + quorum + " members at " + then);
+        }
     }
 
     /** Ends the subscriptions, so that the idle cluster also shows that nothing is sent without them. */
@@ -195,9 +201,8 @@ final class StalenessChecker implements Checker {
         for (Instance instance : running) {
             Copy copy = copyOf(instance);
             world.check(
-                    isFull(instance)
-                            || (copy.isFreshWithHolders && (copy.isFreshWithQuorum || running.size() < quorum)),
-                    "staleness: stale after the faults",
+                    (copy.isFreshWithHolders && (copy.isFreshWithQuorum || running.size() < quorum)) || NODE_LACKS_ROOM.appliesIf(isFull(instance)),
+                    Check.STALENESS_STALE_AFTER_THE_FAULTS,
                     () -> instance + " with a limit of " + limit + " ms: " + instance.node.currentHealth());
         }
         subscriptions.dispose();

@@ -1,5 +1,13 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.OWNER_IS_LEAVING;
+import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.READY_AMONG_UNREACHABLE_MEMBERS;
+import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER;
+import static io.fluxgossip.storm.FeatureExemption.OWNED_VALUE_WAS_DISPLACED;
+import java.util.function.BooleanSupplier;
+import io.fluxgossip.storm.Coverage;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;
@@ -159,10 +167,6 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         return plan.has(Feature.DURABLE) && plan.choose("fsync", 2) == 0;
     }
 
-    /**
-     * A full node "does not store entries of other nodes that exceed a limit [...] and checks every 30 s whether there
-     * is room to request them again".
-     */
     final boolean isFull(Instance instance) {
         return (plan.has(Feature.LIMITS) && mostEntries(instance) >= maxKeys(instance))
                 || (plan.has(Feature.BUDGETS) && instance.isHeapFull());
@@ -203,6 +207,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     .toList();
             if (!hasRoom(member) && !lacking.isEmpty()) {
                 String before = describe(member);
+                Coverage.count(Check.WRITE_LACKS_DESPITE_ROOM);
                 // Entries differ in size, so a heap has to accept several.
                 Flux.range(0, plan.has(Feature.BUDGETS) ? 4 : 1)
                         .concatMap(number -> writeNewKey(topic(member), "new" + number))
@@ -211,7 +216,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                                 refused -> {},
                                 () -> world.check(
                                         false,
-                                        name + ": write lacks despite room",
+                                        name, Check.WRITE_LACKS_DESPITE_ROOM,
                                         () -> before + " without " + lacking));
             }
         }
@@ -266,12 +271,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         }
         forgetDisplacedWrites(member);
         for (Write write : byKey.getOrDefault(key, List.of())) {
-            boolean wasHeld = write.holders.getOrDefault(member, Long.MAX_VALUE) < world.now();
-            // "An owned value disappears when its owner leaves", and that element can precede the event of the member.
-            boolean isOwnerLeaving = write.isOwned && write.writer.isLeaving;
+            if (write.holders.getOrDefault(member, Long.MAX_VALUE) >= world.now()) {
+                continue;
+            }
             world.check(
-                    !wasHeld || isOwnerLeaving || accountsFor(member, value, write),
-                    name + ": subscriber sees a write undone",
+                    accountsFor(member, value, write) || OWNER_IS_LEAVING.appliesIf(write.isOwned && write.writer.isLeaving),
+                    name, Check.SUBSCRIBER_SEES_A_WRITE_UNDONE,
                     () -> member + " emits " + key + "=" + value + ", which does not account for " + write);
         }
         List<Write> shown = value == null ? List.of() : shownIn(member, key, value);
@@ -287,10 +292,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             boolean wasRemoved = wasHidden && writesOf(key)
                     .filter(later -> later.holders.getOrDefault(owned.writer, Long.MAX_VALUE) < returnedAt)
                     .anyMatch(later -> later.writer.equals(owned.writer) && removes(later, owned));
-            if (wasRemoved && hasRoom(member)) {
+            if (wasRemoved) {
                 world.check(
-                        !shown.contains(owned),
-                        name + ": removed value returns with its owner",
+                        !shown.contains(owned) || NODE_LACKS_ROOM.appliesIf(!hasRoom(member)),
+                        name, Check.REMOVED_VALUE_RETURNS_WITH_ITS_OWNER,
                         () -> member + " shows " + owned);
             }
         }
@@ -322,22 +327,20 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
      */
     private void onReady(Instance instance, Map<Instance, List<Write>> before, List<Instance> established) {
         ready.add(instance);
-        // "Those members can be reached, and are not suspected".
         boolean areAllReachable = world.disturbedAt < Objects.requireNonNull(openedAt.get(instance)) - World.SPREAD;
-        if (!instance.isUp() || !areAllReachable || isPartial(instance)) {
+        if (!instance.isUp()) {
             return;
         }
         before.forEach((member, held) -> {
-            // "The topic is neither declared partial() nor equally full on both nodes. A node that begins a cluster is
-            // ready without data."
             boolean isKnown = instance.hasListed(member, world.now())
                     || (established.contains(member) && !instance.listedSince.isEmpty());
-            // A node without room "becomes ready when all such members have left or restarted".
             boolean hasLeft = member.isLeaving && !instance.hasListed(member, world.now());
             boolean counts = member.isUp() && !hasLeft && isKnown;
-            if (counts && Stream.of(instance, member).anyMatch(one -> hasRoom(one) && !isFull(one))) {
-                held.forEach(write -> expect(instance, write, "ready without a write"));
-            }
+            BooleanSupplier isExempt = () -> READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER.appliesIf(!counts)
+                    || READY_AMONG_UNREACHABLE_MEMBERS.appliesIf(!areAllReachable)
+                    || READY_WITHOUT_ROOM.appliesIf(isPartial(instance)
+                            || Stream.of(instance, member).noneMatch(one -> hasRoom(one) && !isFull(one)));
+            held.forEach(write -> expect(instance, write, Check.READY_WITHOUT_A_WRITE, isExempt));
         });
     }
 
@@ -347,7 +350,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         if (openedAt.getOrDefault(member, Long.MAX_VALUE) < since) {
             writes.stream()
                     .filter(write -> write.holders.getOrDefault(leaver, Long.MAX_VALUE) <= since)
-                    .forEach(write -> expect(member, write, "left without handover"));
+                    .forEach(write -> expect(member, write, Check.LEFT_WITHOUT_HANDOVER));
         }
     }
 
@@ -366,7 +369,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     write.version = version;
                     // "When a write has completed, its node reads that value or a newer one." With eachWrite it
                     // completes "when it is on disk".
-                    confirmed(writer, write, "own write not readable");
+                    confirmed(writer, write, Check.OWN_WRITE_NOT_READABLE);
                 },
                 error -> {
                     world.log(name + ": " + write + " fails: " + error.getMessage());
@@ -375,7 +378,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     boolean hasLimits = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS);
                     boolean isExpected =
                             error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;
-                    world.check(isExpected, name + ": unexpected error", () -> write + ": " + error);
+                    world.check(isExpected, name, Check.UNEXPECTED_ERROR, () -> write + ": " + error);
                 });
     }
 
@@ -383,29 +386,34 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
      * Checks the claim that a member holds a write. "With durable(), a member acknowledges a write only when it is on
      * that member's disk."
      */
-    final void confirmed(Instance member, Write write, String kind) {
-        if (member.isUp() && expect(member, write, kind)) {
+    final void confirmed(Instance member, Write write, Check check) {
+        if (member.isUp() && expect(member, write, check)) {
             write.holders.putIfAbsent(member, world.now());
             write.isOnDisk |= syncsEachWrite();
         }
     }
 
-    final boolean expect(Instance instance, Write write, String kind) {
+    final boolean expect(Instance instance, Write write, Check check) {
+        return expect(instance, write, check, () -> false);
+    }
+
+    /** Returns whether the node accounts for the write, and reports it if not, unless an exemption applies. */
+    final boolean expect(Instance instance, Write write, Check check, BooleanSupplier isExempt) {
         boolean holds = topics.containsKey(instance) && accountsFor(instance, write);
         world.check(
-                holds,
-                !holds && mayHaveEndedByClock(write) ? "lifetime ends early after a clock jump" : name + ": " + kind,
-                () -> describe(instance) + ", which does not account for " + write);
+                holds || isExempt.getAsBoolean(),
+                name,
+                check,
+                () -> describe(instance) + ", which does not account for " + write
+                        + (mayHaveEndedByClock(write) ? "; a clock jump may have ended its lifetime early" : ""));
         return holds;
     }
 
     /** Tells one cause of a loss from the others. It is no excuse: "Each node counts the time itself". */
     private boolean mayHaveEndedByClock(Write write) {
         return world.clockJumps > 0
-                && writes.stream()
-                        .anyMatch(other -> other.key.equals(write.key)
-                                && other.lifetime > 0
-                                && world.now() < other.at + other.lifetime + World.SPREAD);
+                && writesOf(write.key)
+                        .anyMatch(other -> other.lifetime > 0 && world.now() < other.at + other.lifetime + World.SPREAD);
     }
 
     final String describe(Instance instance) {
@@ -420,8 +428,6 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** Whether the write may have expired or lost its owner, as this node sees it. */
     final boolean mayHaveEnded(Instance instance, Write write) {
-        // "When this node fails, leaves or restarts, the others remove the value by themselves. If it was only
-        // disconnected, the values that it still has are back a moment after it reconnects"
         boolean isOwnerGone = write.writer.equals(instance)
                 ? instance.isLeaving
                 : !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
@@ -446,7 +452,6 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** Whether the members may have forgotten that this write has deleted or replaced a value. */
     final boolean mayBeForgotten(Write write) {
-        // maxTombstones: "Beyond it the oldest are forgotten, on other nodes as well."
         return world.hadAbsence(retention(), write.at)
                 || (plan.has(Feature.FEW_TOMBSTONES)
                         && writes.stream().filter(this::mayLeaveTombstone).count() > FEW_TOMBSTONES);
@@ -503,13 +508,16 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private void forgetDisplacedWrites(Instance member) {
         if (!hasRoom(member)) {
-            // "the values that it still has are back a moment after it reconnects, as far as the others have room."
             writes.stream()
                     .filter(owned -> owned.isOwned && mayHaveEnded(member, owned))
                     .flatMap(owned -> writes.stream()
                             .filter(write ->
                                     write.equals(owned) || (write.key.equals(owned.key) && write.isOlderThan(owned))))
-                    .forEach(write -> write.holders.remove(member));
+                    .forEach(write -> {
+                        if (OWNED_VALUE_WAS_DISPLACED.appliesIf(write.holders.containsKey(member))) {
+                            write.holders.remove(member);
+                        }
+                    });
         }
     }
 
@@ -523,16 +531,16 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             // "The key never goes back to an older value", and "a deleted value does not return".
             writes.stream()
                     .filter(write -> write.holders.containsKey(member))
-                    .forEach(write -> expect(member, write, "held write undone"));
+                    .forEach(write -> expect(member, write, Check.HELD_WRITE_UNDONE));
         }
         byKey.keySet().forEach(key -> checkReturnedOwners(member, key, lastShown.getOrDefault(member, List.of())));
         for (Write write : lastShown.getOrDefault(member, List.of())) {
             Supplier<String> message = () -> describe(member) + " with " + write;
-            world.check(!write.isRefused, name + ": refused write applied", message);
-            world.check(!mustHaveEnded(lastRenewal(write)), name + ": value outlives its end", message);
+            world.check(!write.isRefused, name, Check.REFUSED_WRITE_APPLIED, message);
+            world.check(!mustHaveEnded(lastRenewal(write)), name, Check.VALUE_OUTLIVES_ITS_END, message);
             // "Without a store, the state is gone when the last instance stops." An observer is no instance.
             world.check(
-                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt, "observer: refills the members", message);
+                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt, Check.OBSERVER_REFILLS_THE_MEMBERS, message);
         }
     }
 
@@ -550,7 +558,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             boolean isDue = openedAt.getOrDefault(member, 0L) < world.now() - spread && hasRoom(member);
             if (isDue && !write.holders.containsKey(member)) {
                 boolean isStoredOnly = write.holders.keySet().stream().noneMatch(Instance::isUp);
-                if (expect(member, write, isStoredOnly ? "stored write lost" : "write does not arrive")) {
+                if (expect(member, write, isStoredOnly ? Check.STORED_WRITE_LOST : Check.WRITE_DOES_NOT_ARRIVE)) {
                     // A forgotten delete excuses an older value, but the node has then not held the write.
                     boolean showsOlder = lastShown.getOrDefault(member, List.of()).stream()
                             .anyMatch(shown -> shown.key.equals(write.key) && shown.isOlderThan(write));
@@ -565,17 +573,14 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     @Override
     public void settled() {
         List<Instance> withRoom = holders().stream().filter(this::hasRoom).toList();
-        for (Instance member : withRoom) {
+        for (Instance member : holders()) {
             writes.stream()
                     .filter(write -> write.holders.containsKey(member))
-                    .forEach(write -> expect(member, write, "write lost for good"));
-        }
-        for (Instance member : holders()) {
-            // "A new node that has no room for what a member holds does not become ready." With partial(), "that node
-            // becomes ready without the rest".
+                    .forEach(write -> expect(member, write, Check.WRITE_LOST_FOR_GOOD, () -> NODE_LACKS_ROOM.appliesIf(!hasRoom(member))));
+            // With partial(), "that node becomes ready without the rest".
             world.check(
-                    isReady(member) || (!hasRoom(member) && !isPartial(member)),
-                    name + ": never ready",
+                    isReady(member) || NODE_LACKS_ROOM.appliesIf(!hasRoom(member) && !isPartial(member)),
+                    name, Check.NEVER_READY,
                     () -> member + " is " + member.node.currentHealth());
         }
         if (withRoom.isEmpty()) {
@@ -584,12 +589,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         // "The copies become equal whatever the order of arrival."
         Instance first = withRoom.get(0);
         topics.forEach((other, topic) -> {
-            if (other.isObserver() ? withRoom.size() == holders().size() : withRoom.contains(other)) {
-                world.check(
-                        topic.snapshot().equals(topic(first).snapshot()),
-                        other.isObserver() ? "observer: differs" : name + ": members differ",
-                        () -> name + ": " + describe(first) + ", but " + describe(other));
-            }
+            boolean lacksRoom = other.isObserver() ? withRoom.size() < holders().size() : !withRoom.contains(other);
+            world.check(
+                    topic.snapshot().equals(topic(first).snapshot()) || NODE_LACKS_ROOM.appliesIf(lacksRoom),
+                    name,
+                    other.isObserver() ? Check.OBSERVER_DIFFERS : Check.MEMBERS_DIFFER,
+                    () -> describe(first) + ", but " + describe(other));
         });
     }
 }

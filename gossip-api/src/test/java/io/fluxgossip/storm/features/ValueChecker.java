@@ -1,5 +1,10 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
+import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
+import static io.fluxgossip.storm.FeatureExemption.DELETED_VALUE_WAS_BEYOND_A_GAP;
+import static io.fluxgossip.storm.FeatureExemption.CONDITIONAL_WRITE_HAS_WAITED;
+import static io.fluxgossip.storm.FeatureExemption.VIEW_WAITS_FOR_READINESS;
 import java.util.concurrent.TimeUnit;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Bytes;
@@ -8,7 +13,6 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.protocol.store.Replica;
-import java.util.LinkedHashMap;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;
@@ -35,11 +39,13 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
 
     private final Map<String, Write> byValue = new HashMap<>();
 
-    /** For each removal, the value that its node had. */
-    private final Map<Write, String> deleted = new LinkedHashMap<>();
+    private final List<Deletion> deletions = new ArrayList<>();
 
     /** For each node, the content that its streams have delivered, and what that should be. */
     private final Map<Instance, List<Follower>> followers = new HashMap<>();
+
+    /** A removal with the value that its node had. */
+    private record Deletion(Write removal, String value, boolean wasBeyondGap) {}
 
     private record Follower(
             String stream, Map<String, Object> content, Function<Map<String, String>, Map<String, ?>> query) {}
@@ -107,7 +113,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
             // The element can precede the event of the member.
             world.cluster.scheduler().schedule(() -> world.check(
                     !instance.isUp() || !owner.isUp() || owner.isLeaving || !instance.hasListed(owner, before),
-                    "values: hidden although its owner is present",
+                    Check.VALUES_HIDDEN_ALTHOUGH_ITS_OWNER_IS_PRESENT,
                     () -> instance + " emits " + removed), 1, TimeUnit.MILLISECONDS);
         }
     }
@@ -133,8 +139,8 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         write.isOwned = step.action() == Action.PUT_OWNED;
         write.lifetime = step.action() == Action.PUT_EXPIRING ? step.amount() : 0;
         byValue.put(value, write);
-        if (value.isEmpty() && before != null && isWithoutGap(topic, writeOf(before))) {
-            deleted.put(write, before);
+        if (value.isEmpty() && before != null) {
+            deletions.add(new Deletion(write, before, !isWithoutGap(topic, writeOf(before))));
         }
         Mono<Version> call = switch (step.action()) {
             case REMOVE -> topic.remove(key);
@@ -146,14 +152,15 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         // "A write wins against every write that its node had received."
         submit(write, call.doOnNext(version -> {
             Version seen = before == null ? null : writeOf(before).version;
+            if (seen != null) {
             world.check(
-                    seen == null || seen.compareTo(version) < 0,
-                    "values: write loses against a seen one",
+                    seen.compareTo(version) < 0,
+                    Check.VALUES_WRITE_LOSES_AGAINST_A_SEEN_ONE,
                     () -> write + " after " + before);
+            }
         }));
     }
 
-    /** An entry that is held only beyond a gap may arrive again, like any other write, once its tombstone is purged. */
     private static boolean isWithoutGap(Topic<String, String> topic, Write held) {
         Version version = held.version;
         return version != null && Internals.replicaOf(topic).watermark(version.origin()) >= version.timestamp();
@@ -169,17 +176,16 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                 ofKey.isEmpty() || variant % 3 == 0 ? null : ofKey.get(Math.max(0, ofKey.size() - variant % 3));
         Version version = expected == null ? null : expected.version;
         boolean holds = before == null ? version == null : version != null && version.equals(writeOf(before).version);
-        // The outcome is known only if the write does not wait for the topic to be ready.
         BooleanSupplier isImmediate = () -> world.now() == write.at && Objects.equals(before, topic.get(write.key));
         return topic.put(write.key, write.value, version == null ? Put.plain().ifAbsent() : Put.ifVersion(version))
                 .doOnNext(written -> world.check(
-                        holds || world.now() > write.at,
-                        "values: condition ignored",
+                        holds || CONDITIONAL_WRITE_HAS_WAITED.appliesIf(world.now() > write.at),
+                        Check.VALUES_CONDITION_IGNORED,
                         write::toString))
                 .doOnError(
                         WriteConflictException.class,
                         conflict -> world.check(
-                                !holds || !isImmediate.getAsBoolean(), "values: false conflict", write::toString));
+                                !holds || CONDITIONAL_WRITE_HAS_WAITED.appliesIf(!isImmediate.getAsBoolean()), Check.VALUES_FALSE_CONFLICT, write::toString));
     }
 
     @Override
@@ -195,9 +201,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         }
         return writes.stream()
                 .filter(other -> other.key.equals(write.key) && !other.isRefused && !other.isOlderThan(write))
-                .filter(other -> other.value.isEmpty() || mayHaveEnded(instance, other))
+                .filter(other -> other.value.isEmpty() || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, other)))
                 .anyMatch(end -> value == null
-                        || (mayBeForgotten(end) && !hasHeldInTurn(instance, writeOf(value.toString()), write)));
+                        || DELETE_MAY_BE_FORGOTTEN.appliesIf(mayBeForgotten(end) && !hasHeldInTurn(instance, writeOf(value.toString()), write)));
     }
 
     @Override
@@ -231,25 +237,19 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         super.settled();
         // "A deleted value does not return, however long its holder was away", if the delete is on a disk.
         if (holders().size() == plan.members() && holders().stream().allMatch(this::hasRoom)) {
-            deleted.forEach((removal, value) -> {
-                if (removal.isOnDisk) {
-                    world.check(
-                            holders().stream().noneMatch(member -> value.equals(topic(member).get(removal.key))),
-                            "values: deleted value returns from a disk",
-                            () -> value + " after " + removal);
-                }
-            });
+            deletions.stream().filter(deletion -> deletion.removal.isOnDisk).forEach(deletion -> world.check(
+                    holders().stream().noneMatch(member -> deletion.value.equals(topic(member).get(deletion.removal.key)))
+                            || DELETED_VALUE_WAS_BEYOND_A_GAP.appliesIf(deletion.wasBeyondGap),
+                    Check.VALUES_DELETED_VALUE_RETURNS_FROM_A_DISK,
+                    deletion::toString));
         }
         // A subscriber "never misses the latest value". "Each element equals the view's query, computed from scratch".
         for (Instance member : holders()) {
             for (Follower follower : followers.getOrDefault(member, List.of())) {
-                // "A view waits until the topic is ready".
                 boolean mayWait = follower.stream.equals("view") && follower.content.isEmpty() && !isReady(member);
                 world.check(
-                        mayWait
-                                || follower.content.equals(
-                                        follower.query.apply(topic(member).snapshot())),
-                        "values: " + follower.stream + " out of date",
+                        follower.content.equals(follower.query.apply(topic(member).snapshot())) || VIEW_WAITS_FOR_READINESS.appliesIf(mayWait),
+                        follower.stream.equals("view") ? Check.VIEW_OUT_OF_DATE : Check.CHANGES_OUT_OF_DATE,
                         () -> describe(member) + ", its subscriber " + follower.content);
             }
         }

@@ -1,5 +1,12 @@
 package io.fluxgossip.storm.features;
 
+import static io.fluxgossip.storm.FeatureExemption.WORK_RUNS_ON_BOTH_SIDES;
+import static io.fluxgossip.storm.FeatureExemption.MAJORITY_HOLDER_IS_PAUSED;
+import static io.fluxgossip.storm.FeatureExemption.MAJORITY_WORK_IS_SLOW_TO_STOP;
+import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_HAS_SUBSCRIBED_AGAIN;
+import static io.fluxgossip.storm.FeatureExemption.WORK_MOVES_DURING_A_FAULT;
+import io.fluxgossip.storm.Coverage;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -52,7 +59,7 @@ final class WorkChecker implements Checker {
     /** The last time at which some instance had fewer candidates than it needs. */
     private long tooFewAt = -1;
 
-    /** Whether a member has ever lacked heap, and so perhaps rows. "All candidates must see the same rows". */
+    /** Whether a member has ever lacked heap, and so perhaps rows. */
     private boolean hasLackedRoom;
 
     /** @param cursors has a key for each start, which its work writes just before it ends */
@@ -147,6 +154,7 @@ final class WorkChecker implements Checker {
     private void becomeCandidate(Instance instance) {
         Topics own = Objects.requireNonNull(topics.get(instance));
         ready.remove(instance);
+        Coverage.count(Check.WORK_RUN_FAILS);
         instance.node.ready().subscribe(null, closed -> {}, () -> {
             ready.add(instance);
             changedAt.put(instance, world.now());
@@ -172,8 +180,8 @@ final class WorkChecker implements Checker {
                         .subscribe(
                                 null,
                                 error -> world.check(
-                                        !instance.isUp() || world.plan.has(Feature.BUDGETS),
-                                        "work: run fails",
+                                        !instance.isUp() || CANDIDATE_LACKS_ROOM.appliesIf(world.plan.has(Feature.BUDGETS)),
+                                        Check.WORK_RUN_FAILS,
                                         error::toString)));
     }
 
@@ -247,17 +255,15 @@ final class WorkChecker implements Checker {
 
     private void begin(Start start) {
         world.log("  work starts: " + start);
-        // "A job runs on at most one instance at a time", if "no running instance is taken for failed". "Both sides of
-        // a network partition run the work."
+        // "A job runs on at most one instance at a time".
         boolean isSplit = world.wasSplitLately();
-        for (Start other : running()) {
-            world.check(
-                    !other.row.equals(start.row) || (isSplit && !other.instance.equals(start.instance)),
-                    "work: runs twice",
-                    () -> start + " while " + other);
-        }
+        List<Start> others = running().stream().filter(other -> other.row.equals(start.row)).toList();
+        world.check(
+                others.stream().allMatch(other -> WORK_RUNS_ON_BOTH_SIDES.appliesIf(isSplit && !other.instance.equals(start.instance))),
+                Check.WORK_RUNS_TWICE,
+                () -> start + " while " + others);
         if (atLeast > 1 && isSplit) {
-            checkMajority(start);
+            checkMajority(start, others);
         }
         noteSplits();
         noteLackOfRoom();
@@ -267,8 +273,8 @@ final class WorkChecker implements Checker {
                 .ifPresent(previous -> {
                     start.isRestart = previous.instance.equals(start.instance) && previous.value.equals(start.value);
                     world.check(
-                            hasReason(start, previous),
-                            "work: starts without a reason",
+                            hasReason(start, previous) || CANDIDATE_LACKS_ROOM.appliesIf(hasLackedRoom),
+                            Check.WORK_STARTS_WITHOUT_A_REASON,
                             () -> start + " after " + previous);
                     checkPause(start, previous);
                     checkCursor(start, previous);
@@ -277,13 +283,10 @@ final class WorkChecker implements Checker {
     }
 
     /** With a majority, "the smaller side of a partition stops its work [...] before they take over". */
-    private void checkMajority(Start start) {
-        List<Start> others =
-                running().stream().filter(other -> other.row.equals(start.row)).toList();
-        // "Only a holder that is paused, or whose work is slow to stop, can overlap with its successor."
+    private void checkMajority(Start start, List<Start> others) {
         world.check(
-                others.stream().allMatch(other -> wasPausedLately(other) || wasPausedLately(start) || other.stoppedAt >= 0),
-                "work: runs twice despite a majority",
+                others.stream().allMatch(other -> MAJORITY_HOLDER_IS_PAUSED.appliesIf(wasPausedLately(other) || wasPausedLately(start)) || MAJORITY_WORK_IS_SLOW_TO_STOP.appliesIf(other.stoppedAt >= 0)),
+                Check.WORK_RUNS_TWICE_DESPITE_A_MAJORITY,
                 () -> start + " while " + others);
     }
 
@@ -303,8 +306,7 @@ final class WorkChecker implements Checker {
                 || changedAt(start.row) >= since
                 || !previous.value.equals(start.value)
                 || hasLostCandidate
-                || tooFewAt >= previous.at - World.TICK
-                || hasLackedRoom) {
+                || tooFewAt >= previous.at - World.TICK) {
             return true;
         }
         // "A new candidate takes over its share of the rows, while a running singleton stays where it is."
@@ -363,29 +365,28 @@ final class WorkChecker implements Checker {
      * has ended".
      */
     private void checkPause(Start start, Start previous) {
+        if (start.instance.equals(previous.instance)) {
         world.check(
-                !start.instance.equals(previous.instance)
-                        || changedAt(start.instance) >= previous.at
-                        || start.at >= previous.endedAt + 100,
-                "work: restarts at once",
+                start.at >= previous.endedAt + 100 || CANDIDATE_HAS_SUBSCRIBED_AGAIN.appliesIf(changedAt(start.instance) >= previous.at),
+                Check.WORK_RESTARTS_AT_ONCE,
                 () -> start + " after " + previous);
+        }
     }
 
     /** "The next instance then fetches what the previous one has written [...] and starts the work." */
     private void checkCursor(Start start, Start previous) {
         boolean isGraceful = previous.stoppedAt > world.disturbedAt + World.SPREAD
                 && !previous.instance.hasCrashed
-                && start.instance.startedAt < previous.endedAt
-                && !hasLackedRoom;
+                && start.instance.startedAt < previous.endedAt;
         String cursor = previous.cursor;
+        if (cursor == null) {
+            return;
+        }
         world.check(
-                !isGraceful
-                        || cursor == null
-                        || Objects.requireNonNull(topics.get(start.instance))
-                                        .cursors
-                                        .get(cursor)
-                                != null,
-                "work: misses a write of its predecessor",
+                Objects.requireNonNull(topics.get(start.instance)).cursors.containsKey(cursor)
+                        || WORK_MOVES_DURING_A_FAULT.appliesIf(!isGraceful)
+                        || CANDIDATE_LACKS_ROOM.appliesIf(hasLackedRoom),
+                Check.WORK_MISSES_A_WRITE_OF_ITS_PREDECESSOR,
                 () -> start + " after " + previous);
     }
 
@@ -416,7 +417,9 @@ final class WorkChecker implements Checker {
         for (Start start : running()) {
             // "If the stream has not ended within stopWithin, 5 s by default, it is cancelled."
             long due = Math.max(start.stoppedAt, start.instance.pausedUntil) + STOP_WITHIN + World.TICK;
-            world.check(start.stoppedAt < 0 || world.now() <= due, "work: not cancelled", start::toString);
+            if (start.stoppedAt >= 0) {
+                world.check(world.now() <= due, Check.WORK_NOT_CANCELLED, start::toString);
+            }
         }
     }
 
@@ -425,7 +428,7 @@ final class WorkChecker implements Checker {
         topics.forEach((instance, own) -> {
             world.check(
                     !instance.isUp() || own.copy.snapshot().equals(rows),
-                    "work: mirror differs",
+                    Check.WORK_MIRROR_DIFFERS,
                     () -> instance + " has " + own.copy.snapshot() + " instead of " + rows);
         });
     }
@@ -437,7 +440,6 @@ final class WorkChecker implements Checker {
         // A row needs "several intervals" in async mode, and its predecessor may take stopWithin.
         long limit = world.plan.has(Feature.MODES) ? World.SPREAD : STOP_WITHIN + 5_000;
         if (up.size() < atLeast
-                || hasLackedRoom
                 || Math.min(world.calmFor() + World.CATCH_UP, world.now() - lastChange) < limit + World.CATCH_UP) {
             return;
         }
@@ -457,14 +459,13 @@ final class WorkChecker implements Checker {
             due.add(SINGLETON);
         }
         running().forEach(start -> due.remove(start.row));
-        world.check(due.isEmpty(), "work: starts late", () -> due + " not among " + running());
+        world.check(due.isEmpty() || CANDIDATE_LACKS_ROOM.appliesIf(hasLackedRoom), Check.WORK_STARTS_LATE, () -> due + " not among " + running());
     }
 
     @Override
     public void settled() {
         List<Instance> up = readyCandidates();
-        // "All candidates must see the same rows", which those with a full heap may not.
-        if (world.members().stream().anyMatch(Instance::isHeapFull)) {
+        if (CANDIDATE_LACKS_ROOM.appliesIf(world.members().stream().anyMatch(Instance::isHeapFull))) {
             return;
         }
         List<String> expected = new ArrayList<>();
@@ -487,7 +488,7 @@ final class WorkChecker implements Checker {
         Collections.sort(expected);
         world.check(
                 actual.equals(expected),
-                actual.containsAll(expected) ? "work: too much runs" : "work: does not run",
+                Check.WORK_WRONG_JOBS_RUN,
                 () -> running() + " instead of " + expected + " among " + up);
         for (Instance instance : up) {
             long own = running().stream()
@@ -497,7 +498,7 @@ final class WorkChecker implements Checker {
             reported.remove(OrderChecker.SINGLETON);
             world.check(
                     reported.values().stream().mapToInt(rows -> rows).sum() == own,
-                    "work: runningWork is wrong",
+                    Check.WORK_RUNNINGWORK_IS_WRONG,
                     () -> instance + " reports " + reported + " of " + running());
         }
     }

@@ -1,5 +1,6 @@
 package io.fluxgossip.storm.features;
 
+import io.fluxgossip.storm.Coverage;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import static java.time.Duration.ofMillis;
@@ -158,9 +159,22 @@ final class World implements AutoCloseable {
         trace.accept(String.format(Locale.ROOT, "%9.3f %s", now() / 1000.0, line));
     }
 
-    /** Records a violation unless the condition holds. The run goes on, so that one kind does not hide another. */
-    void check(boolean holds, String kind, Supplier<String> message) {
-        if (!holds && !violations.containsKey(kind)) {
+    /** Counts a check that has examined something, and records a violation unless the condition holds. */
+    void check(boolean holds, Check check, Supplier<String> message) {
+        check(holds, "", check, message);
+    }
+
+    /** Counts and records a check that several topics share. */
+    void check(boolean holds, String topic, Check check, Supplier<String> message) {
+        Coverage.count(check);
+        if (!holds) {
+            report((topic.isEmpty() ? "" : topic + ": ") + check.kind(), message);
+        }
+    }
+
+    /** Records the first violation of a kind. The run goes on, so that one kind does not hide another. */
+    void report(String kind, Supplier<String> message) {
+        if (!violations.containsKey(kind)) {
             violations.put(kind, new FeatureStorm.Violation(kind, phase, "at " + now() + " ms: " + message.get()));
             log("VIOLATION " + kind + ": " + message.get());
         }
@@ -429,7 +443,9 @@ final class World implements AutoCloseable {
             }
         }
         // "Members neither list it nor wait for it".
-        check(!id.name().equals(Step.nameOf(0)), "observer: is listed", () -> instance + " reports " + event);
+        if (plan.has(Feature.OBSERVERS)) {
+        check(!id.name().equals(Step.nameOf(0)), Check.OBSERVER_IS_LISTED, () -> instance + " reports " + event);
+        }
     }
 
     private void leave(Instance instance, boolean reportsFailure) {
