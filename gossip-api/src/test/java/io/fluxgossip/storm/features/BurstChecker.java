@@ -1,6 +1,7 @@
 package io.fluxgossip.storm.features;
 
 import static io.fluxgossip.storm.FeatureExemption.BURST_WAS_RESTAMPED;
+
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
@@ -54,10 +55,10 @@ final class BurstChecker implements Checker {
                 Version before = reader.versions.put(put.key(), put.version());
                 reader.progressAt = world.now();
                 if (before != null) {
-                world.check(
-                        before.compareTo(put.version()) < 0 || BURST_WAS_RESTAMPED.appliesIf(world.clockJumps > 0),
-                        Check.BURSTS_VALUE_GOES_BACK,
-                        () -> instance + " has " + put.version() + " after " + before);
+                    world.check(
+                            before.compareTo(put.version()) < 0 || BURST_WAS_RESTAMPED.appliesIf(world.clockJumps > 0),
+                            Check.BURSTS_VALUE_GOES_BACK,
+                            () -> instance + " has " + put.version() + " after " + before);
                 }
             }
         });
@@ -87,7 +88,8 @@ final class BurstChecker implements Checker {
             // A writer behind a thin line shares it among all its receivers.
             long limit = World.SPREAD + 2_000L * readers.size();
             world.check(
-                    world.now() - Math.max(reader.progressAt, world.brokenAt) < limit || BURST_WAS_RESTAMPED.appliesIf(world.clockJumps > 0),
+                    world.now() - Math.max(reader.progressAt, world.brokenAt) < limit
+                            || BURST_WAS_RESTAMPED.appliesIf(world.clockJumps > 0),
                     Check.BURSTS_TRANSFER_STANDS_STILL,
                     () -> instance + " has received nothing since " + reader.progressAt);
         });

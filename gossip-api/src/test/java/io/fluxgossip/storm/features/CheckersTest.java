@@ -51,7 +51,7 @@ class CheckersTest {
     @Test
     @Tag("slow")
     void sameSeedGivesSameTrace() {
-        Set<Feature> all = EnumSet.complementOf(EnumSet.of(Feature.WIPED_DISKS, Feature.LARGE_CLUSTER));
+        Set<Feature> all = EnumSet.complementOf(EnumSet.of(Feature.LARGE_CLUSTER));
         all.removeIf(feature -> feature.percent == 0);
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();

@@ -1,16 +1,16 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
 import static io.fluxgossip.storm.FeatureExemption.ACK_FAILS_AFTER_A_FAULT;
 import static io.fluxgossip.storm.FeatureExemption.AWAITED_WRITER_HAS_CRASHED;
-import static io.fluxgossip.storm.FeatureExemption.CONVERGED_WITHOUT_A_FAILED_MEMBER;
 import static io.fluxgossip.storm.FeatureExemption.CONVERGED_IS_SILENT;
-import io.fluxgossip.storm.Coverage;
+import static io.fluxgossip.storm.FeatureExemption.CONVERGED_WITHOUT_A_FAILED_MEMBER;
+import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Health;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,7 +104,10 @@ final class ConfirmationChecker implements Checker {
                                     && holders.stream()
                                             .allMatch(member ->
                                                     member.isUp() && topic.hasRoom(member) && !topic.isFull(member));
-                            world.check(ACK_FAILS_AFTER_A_FAULT.appliesIf(!mustSucceed), Check.ACK_FAILS_WITHOUT_A_FAULT, () -> write + ": " + error);
+                            world.check(
+                                    ACK_FAILS_AFTER_A_FAULT.appliesIf(!mustSucceed),
+                                    Check.ACK_FAILS_WITHOUT_A_FAULT,
+                                    () -> write + ": " + error);
                         });
     }
 
@@ -114,7 +117,8 @@ final class ConfirmationChecker implements Checker {
         if (member.isUp() && topic.hasRoom(member) && !topic.isFull(member)) {
             topic.writes.stream()
                     .filter(earlier -> earlier.writer.equals(write.writer) && earlier.isOlderThan(write))
-                    .filter(earlier -> topic.writesOf(earlier.key).allMatch(other -> other.equals(earlier) || other.isOlderThan(earlier)))
+                    .filter(earlier -> topic.writesOf(earlier.key)
+                            .allMatch(other -> other.equals(earlier) || other.isOlderThan(earlier)))
                     .forEach(earlier -> topic.expect(member, earlier, Check.CONFIRMED_BUT_NOT_HELD));
         }
     }
@@ -126,7 +130,8 @@ final class ConfirmationChecker implements Checker {
                 Check.AWAIT_NEVER_ENDS,
                 write,
                 () -> NODE_LACKS_ROOM.appliesIf(!topic.hasRoom(caller))
-                        || AWAITED_WRITER_HAS_CRASHED.appliesIf(!write.survives() && !topic.shown(caller).contains(write)));
+                        || AWAITED_WRITER_HAS_CRASHED.appliesIf(
+                                !write.survives() && !topic.shown(caller).contains(write)));
         waits.add(wait);
         Coverage.count(wait.check);
         topic.topic(caller)
@@ -136,7 +141,11 @@ final class ConfirmationChecker implements Checker {
                         arrived -> {
                             // "When the call emits, this node holds that write or a newer one of its key".
                             if (caller.isUp()) {
-                                topic.expect(caller, write, Check.AWAITED_BUT_NOT_HELD, () -> AWAITED_WRITER_HAS_CRASHED.appliesIf(write.writer.countsAsCrashed()));
+                                topic.expect(
+                                        caller,
+                                        write,
+                                        Check.AWAITED_BUT_NOT_HELD,
+                                        () -> AWAITED_WRITER_HAS_CRASHED.appliesIf(write.writer.countsAsCrashed()));
                             }
                         },
                         closed -> {});
@@ -159,7 +168,8 @@ final class ConfirmationChecker implements Checker {
     public void settled() {
         for (Wait wait : waits) {
             world.check(
-                    !wait.caller.isUp() || wait.isExempt.getAsBoolean(), wait.check,
+                    !wait.caller.isUp() || wait.isExempt.getAsBoolean(),
+                    wait.check,
                     () -> wait.caller + " waits for " + wait.write);
         }
         barriers.forEach(Barrier::settled);
@@ -193,17 +203,22 @@ final class ConfirmationChecker implements Checker {
         private void onElement(Map<String, String> state) {
             world.log(caller + " emits the converged state " + state);
             for (Instance member : holders) {
-                boolean counts = member.isUp() && (member.equals(caller) || caller.hasListed(member, since - World.TICK));
+                boolean counts =
+                        member.isUp() && (member.equals(caller) || caller.hasListed(member, since - World.TICK));
                 BooleanSupplier isExempt = () -> CONVERGED_WITHOUT_A_FAILED_MEMBER.appliesIf(!counts);
                 // "Each counted member holds every entry of an element, or a newer write of that key"
-                state.values().forEach(value -> values.expect(member, values.writeOf(value), Check.CONVERGED_BUT_NOT_HELD, isExempt));
+                state.values()
+                        .forEach(value ->
+                                values.expect(member, values.writeOf(value), Check.CONVERGED_BUT_NOT_HELD, isExempt));
                 // "The first element contains all that this node and the counted members held at the subscription"
                 heldAtSubscription
                         .getOrDefault(member, List.of())
                         .forEach(write -> expectIn(state, write, Check.CONVERGED_NO_BARRIER, isExempt));
             }
             if (last != null) {
-                last.values().forEach(value -> expectIn(state, values.writeOf(value), Check.CONVERGED_GOES_BACK, () -> false));
+                last.values()
+                        .forEach(value ->
+                                expectIn(state, values.writeOf(value), Check.CONVERGED_GOES_BACK, () -> false));
             }
             heldAtSubscription.clear();
             last = state;
@@ -212,7 +227,8 @@ final class ConfirmationChecker implements Checker {
         }
 
         private void expectIn(Map<String, String> state, Write write, Check check, BooleanSupplier isExempt) {
- world.check(values.accountsFor(caller, state.get(write.key), write) || isExempt.getAsBoolean(),
+            world.check(
+                    values.accountsFor(caller, state.get(write.key), write) || isExempt.getAsBoolean(),
                     check,
                     () -> caller + " emits " + state + " without " + write);
         }
@@ -222,9 +238,10 @@ final class ConfirmationChecker implements Checker {
             if (!caller.isUp()) {
                 return;
             }
-            boolean mayBeSilent = (needsAll && values.holders().size() < world.members().size())
-                    || !values.holders().stream().allMatch(values::hasRoom)
-                    || caller.node.currentHealth().state() == Health.State.ISOLATED;
+            boolean mayBeSilent =
+                    (needsAll && values.holders().size() < world.members().size())
+                            || !values.holders().stream().allMatch(values::hasRoom)
+                            || caller.node.currentHealth().state() == Health.State.ISOLATED;
             world.check(
                     values.topic(caller).snapshot().equals(last) || CONVERGED_IS_SILENT.appliesIf(mayBeSilent),
                     Check.CONVERGED_OUT_OF_DATE,

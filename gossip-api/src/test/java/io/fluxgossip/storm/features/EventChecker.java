@@ -1,13 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.SLOW_SUBSCRIBER_MISSES_EVENTS;
+import static io.fluxgossip.storm.FeatureExemption.EVENTS_DO_NOT_FIT;
 import static io.fluxgossip.storm.FeatureExemption.EVENTS_END_WITH_THEIR_SENDER;
 import static io.fluxgossip.storm.FeatureExemption.EVENTS_EXPIRE_AT_A_CLOCK_JUMP;
-import static io.fluxgossip.storm.FeatureExemption.EVENTS_DO_NOT_FIT;
-import static io.fluxgossip.storm.FeatureExemption.SUBSCRIBER_WAS_DISCONNECTED;
 import static io.fluxgossip.storm.FeatureExemption.EVENT_PRECEDES_THE_SUBSCRIPTION;
-import io.fluxgossip.storm.Coverage;
-import reactor.core.Disposable;
+import static io.fluxgossip.storm.FeatureExemption.SLOW_SUBSCRIBER_MISSES_EVENTS;
+import static io.fluxgossip.storm.FeatureExemption.SUBSCRIBER_WAS_DISCONNECTED;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -19,6 +17,7 @@ import io.fluxgossip.To;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.GossipException;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -27,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -138,15 +138,19 @@ final class EventChecker implements Checker {
 
     private void publishMany(Sender sender, int count, int variant) {
         if (variant % 2 == 1 && !isSmall) {
-            List<String> batch = IntStream.range(0, count).mapToObj(_ -> nextPayload(sender)).toList();
+            List<String> batch =
+                    IntStream.range(0, count).mapToObj(_ -> nextPayload(sender)).toList();
             batch.forEach(payload -> sender.accept(payload, true));
-            Disposable call = sender.topic.publishAll(Flux.fromIterable(batch)).subscribe(null, error -> onFailure(sender, error));
+            Disposable call = sender.topic
+                    .publishAll(Flux.fromIterable(batch))
+                    .subscribe(null, error -> onFailure(sender, error));
             // The events of a later call could come between those of the batch.
             world.advanceUntil(call::isDisposed, 2L * World.SPREAD);
             return;
         }
         // The call fails "if none of the names is known".
-        boolean knowsRecipient = sender.instance.listedSince.keySet().stream().anyMatch(id -> id.name().equals("n1"));
+        boolean knowsRecipient = sender.instance.listedSince.keySet().stream()
+                .anyMatch(id -> id.name().equals("n1"));
         IntStream.range(0, count).forEach(_ -> publish(sender, variant != 2 || isSmall || !knowsRecipient));
     }
 
@@ -171,7 +175,8 @@ final class EventChecker implements Checker {
     }
 
     private void onFailure(Sender sender, Throwable error) {
-        boolean isExpected = !sender.isOpen() || EVENTS_DO_NOT_FIT.appliesIf(isSmall && error instanceof GossipException);
+        boolean isExpected =
+                !sender.isOpen() || EVENTS_DO_NOT_FIT.appliesIf(isSmall && error instanceof GossipException);
         world.check(isExpected, Check.EVENTS_PUBLISH_FAILS, error::toString);
     }
 
@@ -202,9 +207,11 @@ final class EventChecker implements Checker {
 
     @Override
     public void settled() {
-        List<Subscription> open = subscriptions.stream().filter(one -> one.owner.isOpen()).toList();
+        List<Subscription> open =
+                subscriptions.stream().filter(one -> one.owner.isOpen()).toList();
         for (Sender sender : senders) {
-            int seen = open.stream().mapToInt(one -> one.from(sender).next).max().orElse(0);
+            int seen =
+                    open.stream().mapToInt(one -> one.from(sender).next).max().orElse(0);
             open.forEach(one -> one.from(sender).checkNoneLost(sender.isOpen() ? sender.sent.size() : seen));
             open.forEach(one -> one.from(sender).checkNotTooMany(sender.sent.size()));
         }
@@ -226,7 +233,11 @@ final class EventChecker implements Checker {
                 case PLAIN -> owner.topic.events().doOnNext(this::onEvent);
                 case REPLAY -> owner.topic.replay().doOnNext(this::onEvent);
                 case RESUMING ->
-                    owner.topic.resumable().doOnNext(this::onEvent).doOnNext(_ -> failSometimes()).retry();
+                    owner.topic
+                            .resumable()
+                            .doOnNext(this::onEvent)
+                            .doOnNext(_ -> failSometimes())
+                            .retry();
                 case SLOW -> owner.topic.events().doOnNext(this::onEvent).concatMap(_ -> handleSlowly(), 0);
             };
             handled.subscribe();
@@ -301,8 +312,10 @@ final class EventChecker implements Checker {
             missed += count;
             checkNotTooMany(sender.sent.size());
             Sent oldest = sender.sent.get(Math.min(firstCountable(), sender.sent.size() - 1));
-            boolean hasReason = SLOW_SUBSCRIBER_MISSES_EVENTS.appliesIf(subscription.stream == Stream.SLOW && oldest.at <= world.now() - keep + World.TICK)
-                    || EVENTS_END_WITH_THEIR_SENDER.appliesIf(sender.instance.countsAsCrashed() || sender.closedAt < world.disturbedAt + World.SPREAD)
+            boolean hasReason = SLOW_SUBSCRIBER_MISSES_EVENTS.appliesIf(
+                            subscription.stream == Stream.SLOW && oldest.at <= world.now() - keep + World.TICK)
+                    || EVENTS_END_WITH_THEIR_SENDER.appliesIf(
+                            sender.instance.countsAsCrashed() || sender.closedAt < world.disturbedAt + World.SPREAD)
                     || EVENTS_EXPIRE_AT_A_CLOCK_JUMP.appliesIf(world.clockJumps > 0)
                     || EVENTS_DO_NOT_FIT.appliesIf(isSmall || world.plan.has(Feature.BUDGETS))
                     || SUBSCRIBER_WAS_DISCONNECTED.appliesIf(wasDisconnected(oldest))
@@ -321,7 +334,10 @@ final class EventChecker implements Checker {
         void checkDelivery() {
             for (Sent event : sender.sent.subList(earlier, sender.sent.size())) {
                 long age = world.now() - event.at;
-                if (age > CONNECTED && age < keep && event.isFor(instance) && event.at > world.clockSetAt + CLOCK_REVIEW) {
+                if (age > CONNECTED
+                        && age < keep
+                        && event.isFor(instance)
+                        && event.at > world.clockSetAt + CLOCK_REVIEW) {
                     check(received.get(event.index), Check.EVENTS_NOT_RECEIVED_WHILE_CONNECTED);
                 }
             }
@@ -344,16 +360,20 @@ final class EventChecker implements Checker {
         /** Returns the index of the first event that had not been received, or had not expired at the subscription. */
         private int firstCountable() {
             long expiredAt = subscription.at - keep - 2_000;
-            return next > 0 ? next : (int) sender.sent.stream()
-                    .limit(earlier)
-                    .filter(event -> !world.plan.has(Feature.BUDGETS))
-                    .filter(event -> event.at < expiredAt - (world.disturbedAt > event.at ? world.delays : 0))
-                    .filter(event -> !wasDisconnected(event))
-                    .count();
+            return next > 0
+                    ? next
+                    : (int) sender.sent.stream()
+                            .limit(earlier)
+                            .filter(event -> !world.plan.has(Feature.BUDGETS))
+                            .filter(event -> event.at < expiredAt - (world.disturbedAt > event.at ? world.delays : 0))
+                            .filter(event -> !wasDisconnected(event))
+                            .count();
         }
 
         private void check(boolean holds, Check check) {
- world.check(holds, check,
+            world.check(
+                    holds,
+                    check,
                     () -> instance + " subscribed at " + subscription.at + " (" + subscription.stream + "), after "
                             + earlier + " of " + sender.sent.size() + " events of " + sender.instance
                             + "; received up to " + next + ", then missed " + missed);

@@ -53,7 +53,8 @@ public final class FeatureStorm implements Function<String, LongConsumer> {
         try (world) {
             run(world, addCheckers(world), last);
         } catch (RuntimeException | AssertionError failure) {
-            world.report("throws " + failure.getClass().getSimpleName(),
+            world.report(
+                    "throws " + failure.getClass().getSimpleName(),
                     () -> failure + " at "
                             + Stream.of(failure.getStackTrace()).limit(6).toList());
         }
@@ -92,7 +93,8 @@ public final class FeatureStorm implements Function<String, LongConsumer> {
         if (isCalm) {
             world.checkers.forEach(Checker::probe);
             world.advance(world.plan.stretched(SETTLING));
-            if (!world.plan.has(Feature.LONG_LIFETIMES) && topics.stream().anyMatch(TopicChecker::hasRunningLifetimes)) {
+            if (!world.plan.has(Feature.LONG_LIFETIMES)
+                    && topics.stream().anyMatch(TopicChecker::hasRunningLifetimes)) {
                 world.advanceUntil(() -> topics.stream().noneMatch(TopicChecker::hasRunningLifetimes), REUNION);
                 world.advance(world.plan.stretched(World.SPREAD));
             }

@@ -1,6 +1,5 @@
 package io.fluxgossip.storm.features;
 
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.access.Access;
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * Runs the storm of all features. The seeds of {@link StormSeeds} go round the {@link Preset}s, each of which numbers
@@ -53,7 +53,11 @@ class FeatureStormTest {
     @Test
     void firstSeedsKeepTheGuaranteesOfTheManual() {
         if (RANGE.isEmpty()) {
-            StormSeeds.each("storm of all features", FIRST_ROUNDS * ROUND.size(), List.of(Check.values()), seed -> run(0, seed));
+            StormSeeds.each(
+                    "storm of all features",
+                    FIRST_ROUNDS * ROUND.size(),
+                    List.of(Check.values()),
+                    seed -> run(0, seed));
             return;
         }
         Preset preset = Preset.valueOf(System.getProperty("storm.preset", "MIXED"));
@@ -69,16 +73,22 @@ class FeatureStormTest {
     @DisabledIfSystemProperty(named = "storm.range", matches = ".+")
     void furtherSeedsKeepTheGuaranteesOfTheManual() {
         StormSeeds.each(
-                "further storm of all features", FURTHER_ROUNDS * ROUND.size(), List.of(Check.values()), seed -> run(FIRST_ROUNDS, seed));
+                "further storm of all features",
+                FURTHER_ROUNDS * ROUND.size(),
+                List.of(Check.values()),
+                seed -> run(FIRST_ROUNDS, seed));
     }
 
     @Test
     @DisabledIfSystemProperty(named = "storm.range", matches = ".+")
     void packingOfEventsChangesNoMessage() {
         Set<Feature> unpacked = Set.of(Feature.UNPACKED_EVENTS);
-        StormSeeds.each("storm of packed events", 10, List.of(), seed -> assertThat(
-                        hashOfMessages(Plan.of(Preset.EVENTS, seed, Set.of(), unpacked)))
-                .isEqualTo(hashOfMessages(Plan.of(Preset.EVENTS, seed, unpacked, Set.of()))));
+        StormSeeds.each(
+                "storm of packed events",
+                10,
+                List.of(),
+                seed -> assertThat(hashOfMessages(Plan.of(Preset.EVENTS, seed, Set.of(), unpacked)))
+                        .isEqualTo(hashOfMessages(Plan.of(Preset.EVENTS, seed, unpacked, Set.of()))));
     }
 
     @AfterEach
@@ -113,7 +123,8 @@ class FeatureStormTest {
                 throw new AssertionError(name + ": " + Reduction.report(plan, violation));
             }
             System.err.println(name + ": " + violation.kind() + " " + violation.message());
-            failing.computeIfAbsent(violation.kind(), _ -> new ConcurrentSkipListSet<>()).add(name);
+            failing.computeIfAbsent(violation.kind(), _ -> new ConcurrentSkipListSet<>())
+                    .add(name);
         }
     }
 

@@ -134,25 +134,30 @@ final class FeedChecker implements Checker {
     @Override
     public void observe() {
         topics.keySet().removeIf(instance -> !instance.isUp() || instance.isLeaving);
-        topics.keySet().stream().filter(instance -> accessOf(instance) == Access.NONE)
-                .forEach(instance -> world.check(topicOf(instance).size() == 0, Check.FEED_IS_READ_WITHOUT_THE_RIGHT, instance::toString));
+        topics.keySet().stream()
+                .filter(instance -> accessOf(instance) == Access.NONE)
+                .forEach(instance -> world.check(
+                        topicOf(instance).size() == 0, Check.FEED_IS_READ_WITHOUT_THE_RIGHT, instance::toString));
         List<Sent> due = onTheirWay.stream()
                 .filter(sent -> world.now() - sent.at >= PROMPT + world.roundTrips(3))
                 .toList();
         onTheirWay.removeAll(due);
         for (Sent sent : due) {
-            topics.keySet().stream().filter(this::mustHoldAll).forEach(instance -> world.check(
-                    Objects.requireNonNullElse(topicOf(instance).get(sent.key), 0) >= sent.value
-                            || FAULT_DELAYS_THE_WRITE.appliesIf(!isCalmFor(world.now() - sent.at)),
-                    Check.FEED_WRITE_IS_LATE,
-                    () -> instance + " lacks " + sent));
+            topics.keySet().stream()
+                    .filter(this::mustHoldAll)
+                    .forEach(instance -> world.check(
+                            Objects.requireNonNullElse(topicOf(instance).get(sent.key), 0) >= sent.value
+                                    || FAULT_DELAYS_THE_WRITE.appliesIf(!isCalmFor(world.now() - sent.at)),
+                            Check.FEED_WRITE_IS_LATE,
+                            () -> instance + " lacks " + sent));
         }
     }
 
     /** A member that may only read passes nothing on, so it may hold more than the others. */
     @Override
     public void settled() {
-        topics.keySet().forEach(member -> world.check(ready.contains(member), Check.FEED_NEVER_READY, member::toString));
+        topics.keySet()
+                .forEach(member -> world.check(ready.contains(member), Check.FEED_NEVER_READY, member::toString));
         topics.forEach((writer, written) -> topics.forEach((reader, read) -> world.check(
                 !mayWrite(writer)
                         || !mustHoldAll(reader)

@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_NEEDS_AN_UNREACHABLE_MEMBER;
 import static io.fluxgossip.storm.FeatureExemption.LEAVE_AFTER_A_SILENT_CUT;
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_NEEDS_AN_UNREACHABLE_MEMBER;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
@@ -105,7 +105,8 @@ final class HandoverChecker implements Checker {
                 Topic<String, String> copy = topic.on(holder);
                 int drawn = world.plan.choose("write " + ++writes, 6);
                 if (topic.mayBeWrittenBy(holder) && drawn < 3) {
-                    world.cluster.await(copy.put((drawn == 0 ? OWNED : "k") + writes, "", drawn == 0 ? Put.owned() : Put.plain()));
+                    world.cluster.await(
+                            copy.put((drawn == 0 ? OWNED : "k") + writes, "", drawn == 0 ? Put.owned() : Put.plain()));
                 }
             }
         }
@@ -126,7 +127,8 @@ final class HandoverChecker implements Checker {
     }
 
     private List<Instance> neededInVain(Instance leaver, Shared topic, Set<String> keys) {
-        List<Instance> others = holdersOf(topic).stream().filter(other -> !other.equals(leaver)).toList();
+        List<Instance> others =
+                holdersOf(topic).stream().filter(other -> !other.equals(leaver)).toList();
         Predicate<Instance> lacks = other -> !topic.on(other).keys().containsAll(keys);
         if (!topic.mayBeWrittenBy(leaver)) {
             // A reader's "leave() waits until they have them from a writer, or until its time limit."
@@ -134,15 +136,19 @@ final class HandoverChecker implements Checker {
         }
         List<Instance> keepers = others.stream().filter(topic::mayBeWrittenBy).toList();
         List<Instance> takers = keepers.isEmpty() ? others : keepers;
-        return takers.stream().allMatch(lacks.and(other -> world.cutSince(leaver, other) <= world.now())) ? takers : List.of();
+        return takers.stream().allMatch(lacks.and(other -> world.cutSince(leaver, other) <= world.now()))
+                ? takers
+                : List.of();
     }
 
     @Override
     public void left(Instance leaver, long since) {
         Throwable failure = leaver.leaveFailure;
         world.check(
-                failure == null || LEAVE_NEEDS_AN_UNREACHABLE_MEMBER.appliesIf(
-                        neededInVain.stream().anyMatch(member -> String.valueOf(failure.getMessage()).contains(member + " "))),
+                failure == null
+                        || LEAVE_NEEDS_AN_UNREACHABLE_MEMBER.appliesIf(neededInVain.stream()
+                                .anyMatch(member ->
+                                        String.valueOf(failure.getMessage()).contains(member + " "))),
                 Check.HANDOVER_FAILS_WITHOUT_NEED,
                 () -> leaver + " needed " + neededInVain + ": " + failure);
         if (failure != null) {
@@ -152,14 +158,18 @@ final class HandoverChecker implements Checker {
         world.check(
                 time <= 3_000
                         || LEAVE_NEEDS_AN_UNREACHABLE_MEMBER.appliesIf(!neededInVain.isEmpty())
-                        || LEAVE_AFTER_A_SILENT_CUT.appliesIf(since < world.silentlyCutAt + HALF_OPEN && time <= 2_000 + 4_000 + 3_000),
+                        || LEAVE_AFTER_A_SILENT_CUT.appliesIf(
+                                since < world.silentlyCutAt + HALF_OPEN && time <= 2_000 + 4_000 + 3_000),
                 Check.HANDOVER_IS_LATE,
                 () -> leaver + " began at " + since);
         held.forEach((topic, keys) -> {
-            List<Instance> keepers = holdersOf(topic).stream().filter(topic::mayBeWrittenBy).toList();
+            List<Instance> keepers =
+                    holdersOf(topic).stream().filter(topic::mayBeWrittenBy).toList();
             if (topic.mayBeWrittenBy(leaver) && !keepers.isEmpty()) {
                 world.check(
-                        keys.stream().allMatch(key -> keepers.stream().anyMatch(keeper -> topic.on(keeper).containsKey(key))),
+                        keys.stream()
+                                .allMatch(key -> keepers.stream()
+                                        .anyMatch(keeper -> topic.on(keeper).containsKey(key))),
                         Check.HANDOVER_LOSES_A_VALUE,
                         () -> leaver + " had " + keys + " in " + topic.spec.name());
             }

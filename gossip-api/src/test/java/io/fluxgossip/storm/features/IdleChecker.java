@@ -1,15 +1,14 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.CLEANUP_IS_STILL_SPREADING;
 import static io.fluxgossip.storm.FeatureExemption.FULL_MEMBER_IS_OFFERED_ENTRIES_LATE;
+import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.FeatureExemption.PURGED_OWNED_VALUE_IS_OFFERED;
 import static io.fluxgossip.storm.FeatureExemption.READER_HOLDS_MORE;
 import static io.fluxgossip.storm.FeatureExemption.STATES_OF_FULL_MEMBERS_DIFFER;
-import static io.fluxgossip.storm.FeatureExemption.PURGED_OWNED_VALUE_IS_OFFERED;
-import static io.fluxgossip.storm.FeatureExemption.CLEANUP_IS_STILL_SPREADING;
-import io.fluxgossip.storm.Coverage;
-import java.util.function.Supplier;
-import java.util.function.BooleanSupplier;
+
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.Coverage;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -57,16 +58,22 @@ final class IdleChecker {
         }
         leftovers().forEach((check, message) -> world.check(false, check, () -> message));
         if (!excess.isEmpty()
-                && PURGED_OWNED_VALUE_IS_OFFERED.appliesIf(Stream.of(Feature.BUDGETS, Feature.OWNERS, Feature.SHORT_RETENTION)
-                        .allMatch(world.plan::has))) {
+                && PURGED_OWNED_VALUE_IS_OFFERED.appliesIf(
+                        Stream.of(Feature.BUDGETS, Feature.OWNERS, Feature.SHORT_RETENTION)
+                                .allMatch(world.plan::has))) {
             world.advance(Math.max(0, world.crashedAt + world.plan.forgetAfter() - world.now()));
         }
-        for (long retries = world.plan.stretched(3); !excess.isEmpty() && CLEANUP_IS_STILL_SPREADING.appliesIf(retries > 0); retries--) {
+        for (long retries = world.plan.stretched(3);
+                !excess.isEmpty() && CLEANUP_IS_STILL_SPREADING.appliesIf(retries > 0);
+                retries--) {
             excess = excessTraffic();
         }
         // No other kind of traffic gets this time.
         long windows = world.plan.has(Feature.FEW_LINKS) && !hasEveryMemberRoom() ? world.plan.stretched(7) : 0;
-        for (; excess.keySet().equals(Set.of(Check.IDLE_ENTRIES_ARE_PUSHED)) && FULL_MEMBER_IS_OFFERED_ENTRIES_LATE.appliesIf(windows > 0); windows--) {
+        for (;
+                excess.keySet().equals(Set.of(Check.IDLE_ENTRIES_ARE_PUSHED))
+                        && FULL_MEMBER_IS_OFFERED_ENTRIES_LATE.appliesIf(windows > 0);
+                windows--) {
             excess = excessTraffic();
         }
         excess.forEach((check, message) -> world.check(false, check, () -> message));
@@ -89,9 +96,17 @@ final class IdleChecker {
     private Map<Check, String> leftovers() {
         Map<Check, String> found = new TreeMap<>();
         for (Instance member : world.members()) {
-            expect(found, member.total("members") == world.members().size() - 1, Check.AGE_MEMBERS_REMAIN, () -> member + " counts " + member.total("members"));
+            expect(
+                    found,
+                    member.total("members") == world.members().size() - 1,
+                    Check.AGE_MEMBERS_REMAIN,
+                    () -> member + " counts " + member.total("members"));
             if (member.topics.containsKey("events")) {
-                expect(found, member.gauge("keys", "events") == 0, Check.AGE_EVENTS_REMAIN, () -> member + " keeps " + member.gauge("keys", "events"));
+                expect(
+                        found,
+                        member.gauge("keys", "events") == 0,
+                        Check.AGE_EVENTS_REMAIN,
+                        () -> member + " keeps " + member.gauge("keys", "events"));
             }
             if (!world.plan.has(Feature.SHORT_RETENTION)) {
                 continue;
@@ -99,13 +114,20 @@ final class IdleChecker {
             for (String topic : member.topics.keySet()) {
                 long tombstones = member.gauge("tombstones", topic);
                 // "The members remember the number of its last event for a day."
-                expect(found, tombstones <= (topic.equals("events") ? world.starts : 0), Check.AGE_TOMBSTONES_REMAIN, () -> member + " has " + tombstones + " in " + topic);
+                expect(
+                        found,
+                        tombstones <= (topic.equals("events") ? world.starts : 0),
+                        Check.AGE_TOMBSTONES_REMAIN,
+                        () -> member + " has " + tombstones + " in " + topic);
             }
             for (TopicChecker<?> topic : topics) {
                 Long held = bytes.get(List.of(member.name, topic.name));
                 if (held != null && topic.holders().contains(member)) {
-                    expect(found,
-                            held <= ENTRY_BYTES * topic.entriesNeeded(member) || NODE_LACKS_ROOM.appliesIf(!topic.holders().stream().allMatch(topic::hasRoom)),
+                    expect(
+                            found,
+                            held <= ENTRY_BYTES * topic.entriesNeeded(member)
+                                    || NODE_LACKS_ROOM.appliesIf(
+                                            !topic.holders().stream().allMatch(topic::hasRoom)),
                             Check.AGE_ENTRIES_REMAIN,
                             () -> topic.name + ": " + topic.describe(member) + " in " + held + " bytes");
                 }
@@ -140,7 +162,8 @@ final class IdleChecker {
         boolean mayOfferLate = lacksRoom
                 && (world.plan.has(Feature.TOPOLOGIES)
                         || (world.plan.has(Feature.LARGE_CLUSTER) && grown.applyAsLong("dials") > 0));
-        BooleanSupplier doStatesDiffer = () -> STATES_OF_FULL_MEMBERS_DIFFER.appliesIf(lacksRoom) || READER_HOLDS_MORE.appliesIf(doesReaderHoldMore);
+        BooleanSupplier doStatesDiffer = () ->
+                STATES_OF_FULL_MEMBERS_DIFFER.appliesIf(lacksRoom) || READER_HOLDS_MORE.appliesIf(doesReaderHoldMore);
         double exchanges = expectedExchanges(world.instances());
         growth.put("expected exchanges", (long) exchanges);
         world.log("traffic of " + WINDOW + " s: " + growth);
@@ -148,15 +171,35 @@ final class IdleChecker {
 
         Map<Check, String> found = new TreeMap<>();
         expect(found, grown.applyAsLong("entries.applied") == 0, Check.IDLE_ENTRIES_ARE_WRITTEN, message);
-        expect(found, grown.applyAsLong("entries.pushed") == 0 || FULL_MEMBER_IS_OFFERED_ENTRIES_LATE.appliesIf(mayOfferLate) || READER_HOLDS_MORE.appliesIf(doesReaderHoldMore), Check.IDLE_ENTRIES_ARE_PUSHED, message);
+        expect(
+                found,
+                grown.applyAsLong("entries.pushed") == 0
+                        || FULL_MEMBER_IS_OFFERED_ENTRIES_LATE.appliesIf(mayOfferLate)
+                        || READER_HOLDS_MORE.appliesIf(doesReaderHoldMore),
+                Check.IDLE_ENTRIES_ARE_PUSHED,
+                message);
         expect(found, grown.applyAsLong("journal.bytes") <= 0, Check.IDLE_JOURNAL_GROWS, message);
-        expect(found, grown.applyAsLong("exchanges.started") <= 1.2 * expectedExchanges(world.members()) || doStatesDiffer.getAsBoolean(),
-                world.plan.has(Feature.OBSERVERS) ? Check.OBSERVER_MEMBERS_EXCHANGE_MORE : Check.IDLE_TOO_MANY_EXCHANGES, message);
+        expect(
+                found,
+                grown.applyAsLong("exchanges.started") <= 1.2 * expectedExchanges(world.members())
+                        || doStatesDiffer.getAsBoolean(),
+                world.plan.has(Feature.OBSERVERS)
+                        ? Check.OBSERVER_MEMBERS_EXCHANGE_MORE
+                        : Check.IDLE_TOO_MANY_EXCHANGES,
+                message);
         // "Beyond a round trip of 500 ms, probes time out before their answers arrive, and are repeated."
         double messagesPerExchange = world.roundTrips(1) > 500 ? 5 : 3;
-        expect(found, grown.applyAsLong("messages") <= messagesPerExchange * exchanges || doStatesDiffer.getAsBoolean(), Check.IDLE_TOO_MANY_MESSAGES, message);
+        expect(
+                found,
+                grown.applyAsLong("messages") <= messagesPerExchange * exchanges || doStatesDiffer.getAsBoolean(),
+                Check.IDLE_TOO_MANY_MESSAGES,
+                message);
         // Exchanges use "the open connections; one exchange in twenty opens another".
-        expect(found, grown.applyAsLong("dials") <= exchanges / 4 || doStatesDiffer.getAsBoolean(), Check.IDLE_TOO_MANY_DIALS, message);
+        expect(
+                found,
+                grown.applyAsLong("dials") <= exchanges / 4 || doStatesDiffer.getAsBoolean(),
+                Check.IDLE_TOO_MANY_DIALS,
+                message);
         return found;
     }
 
@@ -181,7 +224,8 @@ final class IdleChecker {
                                                 .mode()
                                                 .interval())));
         Stream<Duration> intervals = Stream.concat(
-                Collections.nCopies(HIDDEN_TOPICS + (world.plan.has(Feature.ORDERED) ? 1 : 0), Mode.DEFAULT_INTERVAL).stream(),
+                Collections.nCopies(HIDDEN_TOPICS + (world.plan.has(Feature.ORDERED) ? 1 : 0), Mode.DEFAULT_INTERVAL)
+                        .stream(),
                 instance.topics.values().stream().map(topic -> topic.mode().interval()));
         // With a topology, async mode "takes one more exchange in each interval".
         Stream<Duration> visits = instance.topics.values().stream()

@@ -1,6 +1,5 @@
 package io.fluxgossip.storm.features;
 
-import org.jspecify.annotations.Nullable;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.ReplicatedTopic;
@@ -11,6 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a node, from its start to its end. Times are virtual milliseconds. */
 final class Instance {

@@ -68,7 +68,8 @@ final class IntervalChecker implements Checker {
     private void expect(Instance holder, Sent sent) {
         world.check(
                 Objects.requireNonNullElse(holder.node.topic(sent.spec).get(sent.key()), 0L) >= sent.at,
-                sent.spec.name(), Check.WRITE_EXCEEDS_THE_BOUND_OF_ITS_INTERVAL,
+                sent.spec.name(),
+                Check.WRITE_EXCEEDS_THE_BOUND_OF_ITS_INTERVAL,
                 () -> holder + " lacks that of " + sent.writer + " at " + sent.at);
     }
 

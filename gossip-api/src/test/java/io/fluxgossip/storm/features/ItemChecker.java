@@ -1,16 +1,18 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
 import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
-import io.fluxgossip.fixtures.Internals;
-import io.fluxgossip.protocol.store.Replica;
+import static io.fluxgossip.storm.FeatureExemption.STRICT_REMOVAL_HAS_WAITED;
+import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
+
 import io.fluxgossip.Codec;
 import io.fluxgossip.MergingTopic;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -36,11 +39,14 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     /** The amount of a step that adds or replaces an item in each kind of topic. */
     static final int ADDITION = 12;
 
-    /** The amount of a step that removes the item of {@link #ADDITION}. */
-    static final int REMOVAL = 0;
+    /** The amount of a step that removes the item of {@link #ADDITION}, just before another node adds it. */
+    static final int CONTESTED_REMOVAL = 60;
 
     private final Action action;
     private final Map<Write, Effect> effects = new HashMap<>();
+
+    /** The additions that were made while a removal on a strict node waited for the check of its topic. */
+    private final Set<Write> duringStrictRemovals = new HashSet<>();
 
     /**
      * What a write does to the items of its key.
@@ -143,15 +149,32 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
             }
         }
         Set<String> named = isRemoval && action == Action.WRITE_SET ? Set.of(item) : removed;
-        Write write = mergingWrite(
-                instance, key, (isRemoval ? "" : "+" + carried) + (named.isEmpty() ? "" : "-" + named));
+        Write write =
+                mergingWrite(instance, key, (isRemoval ? "" : "+" + carried) + (named.isEmpty() ? "" : "-" + named));
         write.isEarlyRemoval = isEarlyRemoval;
         effects.put(write, effect);
+        if (step.amount() == CONTESTED_REMOVAL) {
+            addSoonOnAnotherNode(instance, step.target());
+        }
         submit(write, call);
         if (isEarlyRemoval) {
             // "A later write of another node wins", so the next step has to be later.
             world.advance(1);
         }
+    }
+
+    /** A removal lets time pass until its topic is ready, so a write during that wait cannot be a step of its own. */
+    private void addSoonOnAnotherNode(Instance remover, int target) {
+        Runnable addition = () -> holders().stream()
+                .filter(other -> !other.equals(remover) && isReady(other) && !other.isLeaving && !world.isPaused(other))
+                .findFirst()
+                .ifPresent(other -> {
+                    perform(new Step(action, other.number, target, ADDITION), other);
+                    if (mayWriteAfterFetching(remover)) {
+                        duringStrictRemovals.add(writes.getLast());
+                    }
+                });
+        world.cluster.scheduler().schedule(addition, 2 + plan.choose("contest", 20), TimeUnit.MILLISECONDS);
     }
 
     /** Whether a node may have received an earlier write by the time at which it applies one that is called now. */
@@ -207,17 +230,22 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         boolean lacksRemoved = effect.removed.stream()
                 .filter(items::contains)
                 .allMatch(item -> carriers(write.key, item).stream()
-                        .anyMatch(carrier -> !isRemoved(instance, carrier, write) && writesOf(write.key)
-                                .filter(other -> other.holders.getOrDefault(instance, Long.MAX_VALUE) < world.now())
-                                .filter(other -> effect(other).removed.contains(item) && !mayHaveEnded(instance, other))
-                                .noneMatch(other -> isRemoved(instance, carrier, other))));
-        return hasCarried(instance, items, write, new HashMap<>()) && (lacksRemoved || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, write)));
+                        .anyMatch(carrier -> !isRemoved(instance, carrier, write)
+                                && writesOf(write.key)
+                                        .filter(other ->
+                                                other.holders.getOrDefault(instance, Long.MAX_VALUE) < world.now())
+                                        .filter(other ->
+                                                effect(other).removed.contains(item) && !mayHaveEnded(instance, other))
+                                        .noneMatch(other -> isRemoved(instance, carrier, other))));
+        return hasCarried(instance, items, write, new HashMap<>())
+                && (lacksRemoved || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, write)));
     }
 
     /** Whether a node that holds the removal must not show the items of the carrier that it has removed. */
     private boolean isRemoved(Instance instance, Write carrier, Write removal) {
         return effect(removal).certainly.contains(carrier)
-                && (hasHeldInTurn(instance, carrier, removal) || !DELETE_MAY_BE_FORGOTTEN.appliesIf(mayBeForgotten(removal)));
+                && (hasHeldInTurn(instance, carrier, removal)
+                        || !DELETE_MAY_BE_FORGOTTEN.appliesIf(mayBeForgotten(removal)));
     }
 
     /**
@@ -234,7 +262,8 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
                             .allMatch(item -> items.contains(item)
                                     || removersOf(write, item)
                                             .anyMatch(later -> hasCarried(instance, items, later, known)))
- || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, write));
+                    || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, write))
+                    || STRICT_REMOVAL_HAS_WAITED.appliesIf(duringStrictRemovals.contains(write));
             known.put(write, result);
         }
         return result;

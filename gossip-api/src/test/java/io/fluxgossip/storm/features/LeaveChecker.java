@@ -1,8 +1,8 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_ROOM;
 import static io.fluxgossip.storm.FeatureExemption.LEAVE_OF_A_READER;
 import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_A_DISK;
+import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_ROOM;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Topic;
@@ -89,13 +89,17 @@ final class LeaveChecker implements Checker {
         long limit = LIMIT
                 + world.roundTrips(24)
                 + 2L * keys / 4_096 * (world.roundTrips(1) + 2L * world.plan.localLatency());
-        world.check(world.now() - since < limit || mayWait(leaver, since), Check.LEAVE_IS_LATE, () -> leaver + " began at " + since);
+        world.check(
+                world.now() - since < limit || mayWait(leaver, since),
+                Check.LEAVE_IS_LATE,
+                () -> leaver + " began at " + since);
         if (writes != null && leaver.leaveFailure == null) {
             world.check(
                     receivers.stream()
-                            .anyMatch(member ->
-                                    SteadyWrites.countLacking(member.node.topic(spec), writes.completedOn(leaver.node))
-                                            == 0) || LEAVE_OF_A_READER.appliesIf(isReader(leaver)),
+                                    .anyMatch(member -> SteadyWrites.countLacking(
+                                                    member.node.topic(spec), writes.completedOn(leaver.node))
+                                            == 0)
+                            || LEAVE_OF_A_READER.appliesIf(isReader(leaver)),
                     Check.LEAVE_LOSES_COMPLETED_WRITES,
                     leaver::toString);
         }
@@ -109,10 +113,13 @@ final class LeaveChecker implements Checker {
         boolean waitsForDisk = world.plan.has(Feature.DURABLE)
                 && Stream.concat(Stream.of(leaver), world.members().stream())
                         .anyMatch(member -> member.diskStalledAt >= since - 5_000 - World.TICK);
-        return LEAVE_WAITS_FOR_ROOM.appliesIf(lacksRoom) || LEAVE_OF_A_READER.appliesIf(isReader(leaver)) || LEAVE_WAITS_FOR_A_DISK.appliesIf(waitsForDisk);
+        return LEAVE_WAITS_FOR_ROOM.appliesIf(lacksRoom)
+                || LEAVE_OF_A_READER.appliesIf(isReader(leaver))
+                || LEAVE_WAITS_FOR_A_DISK.appliesIf(waitsForDisk);
     }
 
     private boolean isReader(Instance leaver) {
-        return FeedChecker.accessOf(leaver.name, world.plan) == Access.READ || RightsChecker.isReader(leaver.name, world.plan);
+        return FeedChecker.accessOf(leaver.name, world.plan) == Access.READ
+                || RightsChecker.isReader(leaver.name, world.plan);
     }
 }

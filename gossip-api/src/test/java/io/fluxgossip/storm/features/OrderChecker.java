@@ -201,7 +201,7 @@ final class OrderChecker implements Checker {
                                 state.entrySet().containsAll(table(revision).entrySet()))
                 && revisions.stream().map(readBy::get).distinct().count() == revisions.size();
         world.check(
- isWhole || TWO_MIRRORS_HAVE_RUN.appliesIf(hasHadTwoMirrors) || wasAwayTooLong(),
+                isWhole || TWO_MIRRORS_HAVE_RUN.appliesIf(hasHadTwoMirrors) || wasAwayTooLong(),
                 Check.ORDER_TORN_MIRROR,
                 () -> reader + " has " + new TreeMap<>(state));
     }
@@ -209,13 +209,18 @@ final class OrderChecker implements Checker {
     /** No step may wait for ever: all holders end with the last one of each running writer, and of the mirror. */
     @Override
     public void settled() {
-        List<Writer> running = writers.keySet().stream().filter(Instance::isUp).map(writers::get).toList();
+        List<Writer> running = writers.entrySet().stream()
+                .filter(writer -> writer.getKey().isUp())
+                .map(Map.Entry::getValue)
+                .toList();
         for (Writer reader : running) {
             Map<String, String> rows = reader.rows.snapshot();
             world.check(
                     running.stream().allMatch(writer -> writer.ownRowsIn(rows).equals(writer.states.getLast()))
                             && rows.equals(running.getFirst().rows.snapshot())
-                            && reader.board.snapshot().equals(running.getFirst().board.snapshot()),
+                            && reader.board
+                                    .snapshot()
+                                    .equals(running.getFirst().board.snapshot()),
                     Check.ORDER_STEP_DOES_NOT_ARRIVE,
                     () -> reader.prefix + " has " + rows + " and " + reader.board.snapshot());
             checkBoard(reader.prefix, reader.board.snapshot());

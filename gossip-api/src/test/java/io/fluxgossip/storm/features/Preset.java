@@ -44,28 +44,41 @@ import java.util.Set;
 enum Preset {
     MIXED(10, Phase.IDLE, Set.of(), EnumSet.allOf(Feature.class)),
     WORK(4, Phase.IDLE, Set.of(SHARDS, SINGLETON), EnumSet.complementOf(EnumSet.range(VALUES, Feature.EVENTS))),
-    ORDERED(2, Phase.RECOVERY,
+    ORDERED(
+            2,
+            Phase.RECOVERY,
             Set.of(Feature.ORDERED, ROLLING_UPDATES, Feature.LEAVES, LOSS, CRASHES),
             Set.of(TINY_MESSAGES, DURABLE, MODES, PAUSES, PARTITIONS, CUT_PAIRS, FULL_RESTARTS)),
-    EVENTS(4, Phase.RECOVERY,
+    EVENTS(
+            4,
+            Phase.RECOVERY,
             Set.of(Feature.EVENTS, MANY_EVENTS, PARTITIONS, LOSS, PAUSES, CRASHES, Feature.LEAVES),
             Set.of(UNPACKED_EVENTS, MODES, CLOCKS, SHORT_RETENTION)),
-    MERGING(4, Phase.RECOVERY,
+    MERGING(
+            4,
+            Phase.RECOVERY,
             Set.of(COUNTERS, SETS, SIBLINGS, MERGE_FUNCTION, MODES, PARTITIONS, PAUSES, CRASHES, Feature.LEAVES),
             Set.of(LOSS)),
-    REPLACEMENTS(1, Phase.RECOVERY,
+    REPLACEMENTS(
+            1,
+            Phase.RECOVERY,
             Set.of(SETS, SIBLINGS, MERGE_FUNCTION, TINY_MESSAGES, LONG_LIFETIMES),
             Set.of(VALUES, COUNTERS, LIFETIMES, Feature.OWNERS, DURABLE, MODES)),
-    DISKS(8, Phase.RECOVERY,
+    DISKS(
+            8,
+            Phase.RECOVERY,
             Set.of(VALUES, DURABLE, CRASHES, FULL_RESTARTS, PARTITIONS, MODES),
             Set.of(DISK_FAULTS, SHORT_RETENTION, FEW_TOMBSTONES, CRASH_LOOPS, LOSS)),
     RIGHTS(3, Phase.RECOVERY, Set.of(MANY_READERS), Set.of(ZONES)),
     LEAVES(8, Phase.FAULTS, Set.of(UNREACHABLE_PAIRS), Set.of()),
-    OWNERS(3, Phase.RECOVERY,
+    OWNERS(
+            3,
+            Phase.RECOVERY,
             Set.of(VALUES, Feature.OWNERS, NEARLY_FULL_HEAP, ACKS, MODES, PARTITIONS, PAUSES, CRASHES, Feature.LEAVES),
             Set.of(LOSS, SETS, SIBLINGS)),
     /** Counters must lose no addition on full nodes or in long partitions. */
-    FULL_COUNTERS(3, Phase.IDLE, Set.of(COUNTERS, LIMITS, PAUSES, PARTITIONS, Feature.LEAVES, SHORT_RETENTION), Set.of()),
+    FULL_COUNTERS(
+            3, Phase.IDLE, Set.of(COUNTERS, LIMITS, PAUSES, PARTITIONS, Feature.LEAVES, SHORT_RETENTION), Set.of()),
     /** The idle check waits longer for full members with few links, and must still notice endless traffic. */
     FULL_MEMBERS(2, Phase.IDLE, Set.of(COUNTERS, LIMITS, PARTIAL, FEW_LINKS, PARTITIONS), Set.of());
 

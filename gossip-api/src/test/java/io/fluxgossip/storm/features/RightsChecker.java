@@ -19,6 +19,7 @@ import io.fluxgossip.model.Scope;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,11 @@ final class RightsChecker implements Checker {
         ROLLING_OUT
     }
 
-    private record Copy(Topic<String, String> values, CounterTopic<String> sums, EventTopic<String> events, List<String> received) {}
+    private record Copy(
+            Topic<String, String> values,
+            CounterTopic<String> sums,
+            EventTopic<String> events,
+            List<String> received) {}
 
     private final World world;
     private final Plan plan;
@@ -96,19 +101,31 @@ final class RightsChecker implements Checker {
         Codec<String> text = Codec.utf8();
         Dissemination pushes = usesTree ? Dissemination.tree() : Dissemination.auto();
         Copy copy = new Copy(
-                instance.node.topic(TopicSpec.of("texts", text, text).mode(firstMode).dissemination(pushes)),
+                instance.node.topic(
+                        TopicSpec.of("texts", text, text).mode(firstMode).dissemination(pushes)),
                 instance.node.topic(TopicSpec.counter("sums", text).mode(firstMode)),
-                instance.node.topic(TopicSpec.events("news", text).mode(firstMode).keep(ofMinutes(2))),
+                instance.node.topic(
+                        TopicSpec.events("news", text).mode(firstMode).keep(ofMinutes(2))),
                 new ArrayList<>());
         copies.put(instance, copy);
         copy.events.payloads().subscribe(copy.received::add);
         List.of(copy.values, copy.sums, copy.events)
-                .forEach(topic -> topic.ready().subscribe(null, closed -> {}, () -> world.check(
-                        topic.mode().equals(mode), Check.RIGHTS_READY_IN_ANOTHER_MODE, instance::toString)));
+                .forEach(topic -> topic.ready()
+                        .subscribe(
+                                null,
+                                closed -> {},
+                                () -> world.check(
+                                        topic.mode().equals(mode),
+                                        Check.RIGHTS_READY_IN_ANOTHER_MODE,
+                                        instance::toString)));
     }
 
     private List<Copy> running() {
-        return world.members().stream().map(copies::get).toList();
+        return copies.entrySet().stream()
+                .filter(copy -> copy.getKey().isUp())
+                .sorted(Comparator.comparingInt(copy -> copy.getKey().number))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     @Override
@@ -124,7 +141,8 @@ final class RightsChecker implements Checker {
             mode = MODES.get(mode.pushes() ? 1 : 0);
             switchedAt = world.now();
             mayGraft |= usesTree;
-            List.of(own.values, own.sums, own.events).forEach(topic -> world.cluster.await(topic.switchTo(mode, Scope.CLUSTER)));
+            List.of(own.values, own.sums, own.events)
+                    .forEach(topic -> world.cluster.await(topic.switchTo(mode, Scope.CLUSTER)));
         } else if (own != null && step.action() == Action.WRITE_FOR_READERS) {
             String key = "k" + ++writes;
             world.cluster.await(Mono.when(own.values.put(key, "v"), own.sums.add("sum", 1), own.events.publish(key)));
@@ -183,11 +201,15 @@ final class RightsChecker implements Checker {
     }
 
     private long refusals() {
-        return copies.keySet().stream().mapToLong(instance -> instance.total("refused")).sum();
+        return copies.keySet().stream()
+                .mapToLong(instance -> instance.total("refused"))
+                .sum();
     }
 
     private void expectHolders(String key, int expected) {
-        long holders = running().stream().filter(copy -> copy.values.containsKey(key)).count();
-        world.check(holders == expected, Check.RIGHTS_WRONG_HOLDERS, () -> holders + " hold " + key + ", not " + expected);
+        long holders =
+                running().stream().filter(copy -> copy.values.containsKey(key)).count();
+        world.check(
+                holders == expected, Check.RIGHTS_WRONG_HOLDERS, () -> holders + " hold " + key + ", not " + expected);
     }
 }

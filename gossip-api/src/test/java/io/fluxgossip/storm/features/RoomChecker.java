@@ -2,11 +2,12 @@ package io.fluxgossip.storm.features;
 
 import static io.fluxgossip.storm.FeatureExemption.FAULT_DELAYS_THE_WRITE;
 import static io.fluxgossip.storm.FeatureExemption.ROOM_LEAVE_FAILS_AFTER_A_FAULT;
-import io.fluxgossip.storm.Coverage;
+
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Scope;
+import io.fluxgossip.storm.Coverage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,8 +151,12 @@ final class RoomChecker implements Checker {
     /** Demands that a holder has these keys, unless there was a fault shortly before that time or since. */
     private void expect(Holder holder, Set<String> keys, long since, Check check) {
         if (holder.isOpen() && !keys.isEmpty()) {
-            boolean isCalm = world.calmFor() > world.now() - since + World.CATCH_UP && world.disturbedAt < since - World.SPREAD;
-            world.check(holder.keys().containsAll(keys) || FAULT_DELAYS_THE_WRITE.appliesIf(!isCalm), check, () -> holder + " lacks some of " + keys);
+            boolean isCalm =
+                    world.calmFor() > world.now() - since + World.CATCH_UP && world.disturbedAt < since - World.SPREAD;
+            world.check(
+                    holder.keys().containsAll(keys) || FAULT_DELAYS_THE_WRITE.appliesIf(!isCalm),
+                    check,
+                    () -> holder + " lacks some of " + keys);
         }
     }
 

@@ -47,6 +47,7 @@ final class Script {
             }
             case MERGING -> {
                 favour(Action.CRASH, Action.START, Action.PARTITION);
+                removeOnStartingNode();
                 randomSteps();
                 removeOnStartingNode();
             }
@@ -250,9 +251,7 @@ final class Script {
         add(Action.CRASH, node);
         steps.add(new Step(write, member(), 0, ItemChecker.ADDITION));
         add(Action.START, node);
-        steps.add(new Step(write, node, 0, ItemChecker.REMOVAL));
-        waitUpTo(50);
-        steps.add(new Step(write, member(), 0, ItemChecker.ADDITION));
+        steps.add(new Step(write, node, 0, ItemChecker.CONTESTED_REMOVAL));
     }
 
     /** Lets an owner remove some of its values while the others hide them. */
@@ -313,7 +312,8 @@ final class Script {
     }
 
     private void change(int node, int writer) {
-        Action change = oneOf(List.of(Action.SWITCH_FOR_READERS, Action.LEAVE, Action.CRASH, Action.PARTITION, Action.LOSS));
+        Action change =
+                oneOf(List.of(Action.SWITCH_FOR_READERS, Action.LEAVE, Action.CRASH, Action.PARTITION, Action.LOSS));
         if (change == Action.LEAVE) {
             steps.add(new Step(Action.WRITE_FOR_READERS, writer, 0, 0));
         }
@@ -327,7 +327,8 @@ final class Script {
 
     /** Cuts some pairs for good, and lets up to three members leave. All reach n1, so none is taken for failed. */
     private void leaveBehindCuts() {
-        List<Integer> running = new ArrayList<>(IntStream.rangeClosed(2, plan.members()).boxed().toList());
+        List<Integer> running =
+                new ArrayList<>(IntStream.rangeClosed(2, plan.members()).boxed().toList());
         steps.add(Step.waiting(15_000));
         if (random.nextBoolean()) {
             add(Action.WRITE_GROUPS, 1);
@@ -335,7 +336,8 @@ final class Script {
         }
         int silence = random.nextInt(2);
         for (int left = random.nextInt(3); left >= 0; left--) {
-            steps.add(new Step(Action.CUT_PAIR, left == 0 ? 2 : oneOf(running), random.nextInt(3, plan.members() + 1), silence));
+            steps.add(new Step(
+                    Action.CUT_PAIR, left == 0 ? 2 : oneOf(running), random.nextInt(3, plan.members() + 1), silence));
         }
         steps.add(Step.waiting(oneOf(List.of(0, 1_000, 40_000, 100_000))));
         for (int left = Math.min(3, running.size() - 1); left > 0; left--) {

@@ -180,17 +180,17 @@ final class StalenessChecker implements Checker {
             held += lacking.isEmpty() ? 1 : 0;
             boolean counts = other.isUp() && !other.isLeaving && instance.hasListed(other, then);
             if (own.isFreshWithHolders) {
-            world.check(
-                    lacking.isEmpty() || STALENESS_WITHOUT_AN_ABSENT_HOLDER.appliesIf(!counts),
-                    Check.STALENESS_FRESH_WITHOUT_THE_WRITES_OF_A_HOLDER,
-                    () -> instance + " lacks " + lacking + " of " + other + " at " + then);
+                world.check(
+                        lacking.isEmpty() || STALENESS_WITHOUT_AN_ABSENT_HOLDER.appliesIf(!counts),
+                        Check.STALENESS_FRESH_WITHOUT_THE_WRITES_OF_A_HOLDER,
+                        () -> instance + " lacks " + lacking + " of " + other + " at " + then);
             }
         }
         if (own.isFreshWithQuorum) {
-        world.check(
-                held >= quorum,
-                Check.STALENESS_FRESH_WITHOUT_THE_WRITES_OF_A_QUORUM,
-                () -> instance + " holds the state of fewer than " + quorum + " members at " + then);
+            world.check(
+                    held >= quorum,
+                    Check.STALENESS_FRESH_WITHOUT_THE_WRITES_OF_A_QUORUM,
+                    () -> instance + " holds the state of fewer than " + quorum + " members at " + then);
         }
     }
 
@@ -201,7 +201,8 @@ final class StalenessChecker implements Checker {
         for (Instance instance : running) {
             Copy copy = copyOf(instance);
             world.check(
-                    (copy.isFreshWithHolders && (copy.isFreshWithQuorum || running.size() < quorum)) || NODE_LACKS_ROOM.appliesIf(isFull(instance)),
+                    (copy.isFreshWithHolders && (copy.isFreshWithQuorum || running.size() < quorum))
+                            || NODE_LACKS_ROOM.appliesIf(isFull(instance)),
                     Check.STALENESS_STALE_AFTER_THE_FAULTS,
                     () -> instance + " with a limit of " + limit + " ms: " + instance.node.currentHealth());
         }

@@ -1,13 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.OWNER_IS_LEAVING;
 import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.READY_AMONG_UNREACHABLE_MEMBERS;
-import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER;
 import static io.fluxgossip.storm.FeatureExemption.OWNED_VALUE_WAS_DISPLACED;
-import java.util.function.BooleanSupplier;
-import io.fluxgossip.storm.Coverage;
+import static io.fluxgossip.storm.FeatureExemption.OWNER_IS_LEAVING;
+import static io.fluxgossip.storm.FeatureExemption.READY_AMONG_UNREACHABLE_MEMBERS;
+import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER;
+import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_ROOM;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;
@@ -19,6 +17,7 @@ import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.storm.Coverage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -113,10 +113,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         spec = isPartial(instance) ? spec.partial() : spec;
         spec = plan.has(Feature.FEW_TOMBSTONES) ? spec.maxTombstones(FEW_TOMBSTONES) : spec;
         return plan.has(Feature.DURABLE)
-                ? spec.durable(
-                        syncsEachWrite()
-                                ? Fsync.eachWrite()
-                                : Fsync.every(ofMillis(fsyncInterval())))
+                ? spec.durable(syncsEachWrite() ? Fsync.eachWrite() : Fsync.every(ofMillis(fsyncInterval())))
                 : spec;
     }
 
@@ -216,7 +213,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                                 refused -> {},
                                 () -> world.check(
                                         false,
-                                        name, Check.WRITE_LACKS_DESPITE_ROOM,
+                                        name,
+                                        Check.WRITE_LACKS_DESPITE_ROOM,
                                         () -> before + " without " + lacking));
             }
         }
@@ -275,27 +273,33 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 continue;
             }
             world.check(
-                    accountsFor(member, value, write) || OWNER_IS_LEAVING.appliesIf(write.isOwned && write.writer.isLeaving),
-                    name, Check.SUBSCRIBER_SEES_A_WRITE_UNDONE,
+                    accountsFor(member, value, write)
+                            || OWNER_IS_LEAVING.appliesIf(write.isOwned && write.writer.isLeaving),
+                    name,
+                    Check.SUBSCRIBER_SEES_A_WRITE_UNDONE,
                     () -> member + " emits " + key + "=" + value + ", which does not account for " + write);
         }
         List<Write> shown = value == null ? List.of() : shownIn(member, key, value);
         checkReturnedOwners(member, key, shown);
+        shown.forEach(write -> write.emittedAt.put(member, world.now()));
         shown.forEach(write -> write.holders.putIfAbsent(member, world.now()));
     }
 
     /** Of an owner that reconnects, only "the values that it still has are back". */
     private void checkReturnedOwners(Instance member, String key, List<Write> shown) {
         for (Write owned : writesOf(key).filter(write -> write.isOwned).toList()) {
-            long returnedAt = member.listedSince.getOrDefault(owned.writer.node.id().life(), Long.MIN_VALUE);
+            long returnedAt =
+                    member.listedSince.getOrDefault(owned.writer.node.id().life(), Long.MIN_VALUE);
             boolean wasHidden = owned.holders.getOrDefault(member, Long.MAX_VALUE) < returnedAt;
-            boolean wasRemoved = wasHidden && writesOf(key)
-                    .filter(later -> later.holders.getOrDefault(owned.writer, Long.MAX_VALUE) < returnedAt)
-                    .anyMatch(later -> later.writer.equals(owned.writer) && removes(later, owned));
+            boolean wasRemoved = wasHidden
+                    && writesOf(key)
+                            .filter(later -> later.holders.getOrDefault(owned.writer, Long.MAX_VALUE) < returnedAt)
+                            .anyMatch(later -> later.writer.equals(owned.writer) && removes(later, owned));
             if (wasRemoved) {
                 world.check(
                         !shown.contains(owned) || NODE_LACKS_ROOM.appliesIf(!hasRoom(member)),
-                        name, Check.REMOVED_VALUE_RETURNS_WITH_ITS_OWNER,
+                        name,
+                        Check.REMOVED_VALUE_RETURNS_WITH_ITS_OWNER,
                         () -> member + " shows " + owned);
             }
         }
@@ -413,7 +417,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     private boolean mayHaveEndedByClock(Write write) {
         return world.clockJumps > 0
                 && writesOf(write.key)
-                        .anyMatch(other -> other.lifetime > 0 && world.now() < other.at + other.lifetime + World.SPREAD);
+                        .anyMatch(
+                                other -> other.lifetime > 0 && world.now() < other.at + other.lifetime + World.SPREAD);
     }
 
     final String describe(Instance instance) {
@@ -430,11 +435,19 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     final boolean mayHaveEnded(Instance instance, Write write) {
         boolean isOwnerGone = write.writer.equals(instance)
                 ? instance.isLeaving
-                : !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
+                : !instance.hasListed(write.writer, world.now() - World.CATCH_UP) || hasNotReconnected(instance, write);
         // "A node without other members trusts its own clock, so after a jump forward its values expire".
         long earliest = write.at + write.lifetime - EXPIRY_TOLERANCE - world.clockJumpsAlone;
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
                 || (write.lifetime > 0 && world.now() >= earliest);
+    }
+
+    /** Whether the node lists the owner again, but a further cut may have kept it from the owner's later writes. */
+    private boolean hasNotReconnected(Instance instance, Write write) {
+        long returnedAt =
+                instance.listedSince.getOrDefault(write.writer.node.id().life(), Long.MAX_VALUE);
+        return write.emittedAt.getOrDefault(instance, write.at) < returnedAt
+                && world.cutAt >= world.now() - World.CATCH_UP;
     }
 
     /** Whether the write must have expired or lost its owner on all nodes. */
@@ -499,7 +512,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                                     .anyMatch(held -> held.getKey().isUp()
                                             && world.now()
                                                     > Math.max(held.getValue(), held.getKey().diskStalledAt + 5_000)
-                                                            + fsyncInterval() + Math.max(fsyncInterval(), 800)));
+                                                            + fsyncInterval()
+                                                            + Math.max(fsyncInterval(), 800)));
             if (Math.min(world.calmFor(), world.now() - write.at) > spread && write.survives()) {
                 expectEverywhere(write);
             }
@@ -540,7 +554,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             world.check(!mustHaveEnded(lastRenewal(write)), name, Check.VALUE_OUTLIVES_ITS_END, message);
             // "Without a store, the state is gone when the last instance stops." An observer is no instance.
             world.check(
-                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt, Check.OBSERVER_REFILLS_THE_MEMBERS, message);
+                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt,
+                    Check.OBSERVER_REFILLS_THE_MEMBERS,
+                    message);
         }
     }
 
@@ -576,11 +592,16 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         for (Instance member : holders()) {
             writes.stream()
                     .filter(write -> write.holders.containsKey(member))
-                    .forEach(write -> expect(member, write, Check.WRITE_LOST_FOR_GOOD, () -> NODE_LACKS_ROOM.appliesIf(!hasRoom(member))));
+                    .forEach(write -> expect(
+                            member,
+                            write,
+                            Check.WRITE_LOST_FOR_GOOD,
+                            () -> NODE_LACKS_ROOM.appliesIf(!hasRoom(member))));
             // With partial(), "that node becomes ready without the rest".
             world.check(
                     isReady(member) || NODE_LACKS_ROOM.appliesIf(!hasRoom(member) && !isPartial(member)),
-                    name, Check.NEVER_READY,
+                    name,
+                    Check.NEVER_READY,
                     () -> member + " is " + member.node.currentHealth());
         }
         if (withRoom.isEmpty()) {

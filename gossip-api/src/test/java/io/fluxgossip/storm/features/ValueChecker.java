@@ -1,18 +1,10 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
-import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
-import static io.fluxgossip.storm.FeatureExemption.DELETED_VALUE_WAS_BEYOND_A_GAP;
 import static io.fluxgossip.storm.FeatureExemption.CONDITIONAL_WRITE_HAS_WAITED;
+import static io.fluxgossip.storm.FeatureExemption.DELETED_VALUE_WAS_BEYOND_A_GAP;
+import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
+import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
 import static io.fluxgossip.storm.FeatureExemption.VIEW_WAITS_FOR_READINESS;
-import java.util.concurrent.TimeUnit;
-import io.fluxgossip.fixtures.Internals;
-import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.protocol.context.PendingWrite;
-import io.fluxgossip.protocol.store.HeapBudget;
-import io.fluxgossip.protocol.store.Replica;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;
@@ -20,14 +12,22 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.store.HeapBudget;
+import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -107,14 +107,24 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     /** "An owned value disappears when its owner leaves, restarts or is declared failed", and not before. */
     private void checkCause(Instance instance, Change.Removed<String, String> removed) {
         Write write = byValue.get(removed.previous());
-        if (removed.cause() == Change.Cause.OWNER_GONE && write != null && removed.version().equals(write.version)) {
+        if (removed.cause() == Change.Cause.OWNER_GONE
+                && write != null
+                && removed.version().equals(write.version)) {
             Instance owner = write.writer;
             long before = world.now() - 1;
             // The element can precede the event of the member.
-            world.cluster.scheduler().schedule(() -> world.check(
-                    !instance.isUp() || !owner.isUp() || owner.isLeaving || !instance.hasListed(owner, before),
-                    Check.VALUES_HIDDEN_ALTHOUGH_ITS_OWNER_IS_PRESENT,
-                    () -> instance + " emits " + removed), 1, TimeUnit.MILLISECONDS);
+            world.cluster
+                    .scheduler()
+                    .schedule(
+                            () -> world.check(
+                                    !instance.isUp()
+                                            || !owner.isUp()
+                                            || owner.isLeaving
+                                            || !instance.hasListed(owner, before),
+                                    Check.VALUES_HIDDEN_ALTHOUGH_ITS_OWNER_IS_PRESENT,
+                                    () -> instance + " emits " + removed),
+                            1,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
@@ -153,10 +163,10 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         submit(write, call.doOnNext(version -> {
             Version seen = before == null ? null : writeOf(before).version;
             if (seen != null) {
-            world.check(
-                    seen.compareTo(version) < 0,
-                    Check.VALUES_WRITE_LOSES_AGAINST_A_SEEN_ONE,
-                    () -> write + " after " + before);
+                world.check(
+                        seen.compareTo(version) < 0,
+                        Check.VALUES_WRITE_LOSES_AGAINST_A_SEEN_ONE,
+                        () -> write + " after " + before);
             }
         }));
     }
@@ -185,7 +195,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                 .doOnError(
                         WriteConflictException.class,
                         conflict -> world.check(
-                                !holds || CONDITIONAL_WRITE_HAS_WAITED.appliesIf(!isImmediate.getAsBoolean()), Check.VALUES_FALSE_CONFLICT, write::toString));
+                                !holds || CONDITIONAL_WRITE_HAS_WAITED.appliesIf(!isImmediate.getAsBoolean()),
+                                Check.VALUES_FALSE_CONFLICT,
+                                write::toString));
     }
 
     @Override
@@ -203,7 +215,8 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                 .filter(other -> other.key.equals(write.key) && !other.isRefused && !other.isOlderThan(write))
                 .filter(other -> other.value.isEmpty() || VALUE_MAY_HAVE_ENDED.appliesIf(mayHaveEnded(instance, other)))
                 .anyMatch(end -> value == null
-                        || DELETE_MAY_BE_FORGOTTEN.appliesIf(mayBeForgotten(end) && !hasHeldInTurn(instance, writeOf(value.toString()), write)));
+                        || DELETE_MAY_BE_FORGOTTEN.appliesIf(
+                                mayBeForgotten(end) && !hasHeldInTurn(instance, writeOf(value.toString()), write)));
     }
 
     @Override
@@ -237,18 +250,24 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         super.settled();
         // "A deleted value does not return, however long its holder was away", if the delete is on a disk.
         if (holders().size() == plan.members() && holders().stream().allMatch(this::hasRoom)) {
-            deletions.stream().filter(deletion -> deletion.removal.isOnDisk).forEach(deletion -> world.check(
-                    holders().stream().noneMatch(member -> deletion.value.equals(topic(member).get(deletion.removal.key)))
-                            || DELETED_VALUE_WAS_BEYOND_A_GAP.appliesIf(deletion.wasBeyondGap),
-                    Check.VALUES_DELETED_VALUE_RETURNS_FROM_A_DISK,
-                    deletion::toString));
+            deletions.stream()
+                    .filter(deletion -> deletion.removal.isOnDisk)
+                    .forEach(deletion -> world.check(
+                            holders().stream()
+                                            .noneMatch(member -> deletion.value.equals(
+                                                    topic(member).get(deletion.removal.key)))
+                                    || DELETED_VALUE_WAS_BEYOND_A_GAP.appliesIf(deletion.wasBeyondGap),
+                            Check.VALUES_DELETED_VALUE_RETURNS_FROM_A_DISK,
+                            deletion::toString));
         }
         // A subscriber "never misses the latest value". "Each element equals the view's query, computed from scratch".
         for (Instance member : holders()) {
             for (Follower follower : followers.getOrDefault(member, List.of())) {
                 boolean mayWait = follower.stream.equals("view") && follower.content.isEmpty() && !isReady(member);
                 world.check(
-                        follower.content.equals(follower.query.apply(topic(member).snapshot())) || VIEW_WAITS_FOR_READINESS.appliesIf(mayWait),
+                        follower.content.equals(
+                                        follower.query.apply(topic(member).snapshot()))
+                                || VIEW_WAITS_FOR_READINESS.appliesIf(mayWait),
                         follower.stream.equals("view") ? Check.VIEW_OUT_OF_DATE : Check.CHANGES_OUT_OF_DATE,
                         () -> describe(member) + ", its subscriber " + follower.content);
             }

@@ -1,12 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.WORK_RUNS_ON_BOTH_SIDES;
+import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_HAS_SUBSCRIBED_AGAIN;
+import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_LACKS_ROOM;
 import static io.fluxgossip.storm.FeatureExemption.MAJORITY_HOLDER_IS_PAUSED;
 import static io.fluxgossip.storm.FeatureExemption.MAJORITY_WORK_IS_SLOW_TO_STOP;
-import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_LACKS_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_HAS_SUBSCRIBED_AGAIN;
 import static io.fluxgossip.storm.FeatureExemption.WORK_MOVES_DURING_A_FAULT;
-import io.fluxgossip.storm.Coverage;
+import static io.fluxgossip.storm.FeatureExemption.WORK_RUNS_ON_BOTH_SIDES;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -14,6 +13,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -180,7 +180,8 @@ final class WorkChecker implements Checker {
                         .subscribe(
                                 null,
                                 error -> world.check(
-                                        !instance.isUp() || CANDIDATE_LACKS_ROOM.appliesIf(world.plan.has(Feature.BUDGETS)),
+                                        !instance.isUp()
+                                                || CANDIDATE_LACKS_ROOM.appliesIf(world.plan.has(Feature.BUDGETS)),
                                         Check.WORK_RUN_FAILS,
                                         error::toString)));
     }
@@ -257,9 +258,12 @@ final class WorkChecker implements Checker {
         world.log("  work starts: " + start);
         // "A job runs on at most one instance at a time".
         boolean isSplit = world.wasSplitLately();
-        List<Start> others = running().stream().filter(other -> other.row.equals(start.row)).toList();
+        List<Start> others =
+                running().stream().filter(other -> other.row.equals(start.row)).toList();
         world.check(
-                others.stream().allMatch(other -> WORK_RUNS_ON_BOTH_SIDES.appliesIf(isSplit && !other.instance.equals(start.instance))),
+                others.stream()
+                        .allMatch(other ->
+                                WORK_RUNS_ON_BOTH_SIDES.appliesIf(isSplit && !other.instance.equals(start.instance))),
                 Check.WORK_RUNS_TWICE,
                 () -> start + " while " + others);
         if (atLeast > 1 && isSplit) {
@@ -285,7 +289,10 @@ final class WorkChecker implements Checker {
     /** With a majority, "the smaller side of a partition stops its work [...] before they take over". */
     private void checkMajority(Start start, List<Start> others) {
         world.check(
-                others.stream().allMatch(other -> MAJORITY_HOLDER_IS_PAUSED.appliesIf(wasPausedLately(other) || wasPausedLately(start)) || MAJORITY_WORK_IS_SLOW_TO_STOP.appliesIf(other.stoppedAt >= 0)),
+                others.stream()
+                        .allMatch(other ->
+                                MAJORITY_HOLDER_IS_PAUSED.appliesIf(wasPausedLately(other) || wasPausedLately(start))
+                                        || MAJORITY_WORK_IS_SLOW_TO_STOP.appliesIf(other.stoppedAt >= 0)),
                 Check.WORK_RUNS_TWICE_DESPITE_A_MAJORITY,
                 () -> start + " while " + others);
     }
@@ -366,10 +373,11 @@ final class WorkChecker implements Checker {
      */
     private void checkPause(Start start, Start previous) {
         if (start.instance.equals(previous.instance)) {
-        world.check(
-                start.at >= previous.endedAt + 100 || CANDIDATE_HAS_SUBSCRIBED_AGAIN.appliesIf(changedAt(start.instance) >= previous.at),
-                Check.WORK_RESTARTS_AT_ONCE,
-                () -> start + " after " + previous);
+            world.check(
+                    start.at >= previous.endedAt + 100
+                            || CANDIDATE_HAS_SUBSCRIBED_AGAIN.appliesIf(changedAt(start.instance) >= previous.at),
+                    Check.WORK_RESTARTS_AT_ONCE,
+                    () -> start + " after " + previous);
         }
     }
 
@@ -459,7 +467,10 @@ final class WorkChecker implements Checker {
             due.add(SINGLETON);
         }
         running().forEach(start -> due.remove(start.row));
-        world.check(due.isEmpty() || CANDIDATE_LACKS_ROOM.appliesIf(hasLackedRoom), Check.WORK_STARTS_LATE, () -> due + " not among " + running());
+        world.check(
+                due.isEmpty() || CANDIDATE_LACKS_ROOM.appliesIf(hasLackedRoom),
+                Check.WORK_STARTS_LATE,
+                () -> due + " not among " + running());
     }
 
     @Override

@@ -1,8 +1,5 @@
 package io.fluxgossip.storm.features;
 
-import io.fluxgossip.storm.Coverage;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -22,6 +19,7 @@ import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.features.Step.Action;
 import io.fluxgossip.testing.MemoryStorage;
@@ -44,6 +42,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** The cluster of a run with its faults, and the record of those faults. Times are virtual milliseconds. */
 final class World implements AutoCloseable {
@@ -102,6 +102,9 @@ final class World implements AutoCloseable {
     /** The part of {@link #clockJumps} by which nodes without members have moved forward. */
     long clockJumpsAlone;
 
+    /** The last time at which a cut or a pause was in effect. */
+    long cutAt = NEVER;
+
     /** The last time at which a silent cut has begun. */
     long silentlyCutAt = NEVER;
 
@@ -127,7 +130,6 @@ final class World implements AutoCloseable {
     private final Set<String> thinLines = new TreeSet<>();
     private final Sinks.Empty<Void> settled = Sinks.empty();
     private boolean isLossy;
-    private long cutAt = NEVER;
     private long splitAt = NEVER;
     private long restlessAt;
     private long largestClockLead;
@@ -444,7 +446,7 @@ final class World implements AutoCloseable {
         }
         // "Members neither list it nor wait for it".
         if (plan.has(Feature.OBSERVERS)) {
-        check(!id.name().equals(Step.nameOf(0)), Check.OBSERVER_IS_LISTED, () -> instance + " reports " + event);
+            check(!id.name().equals(Step.nameOf(0)), Check.OBSERVER_IS_LISTED, () -> instance + " reports " + event);
         }
     }
 

@@ -19,6 +19,9 @@ final class Write {
     /** The members that have made, shown or confirmed this write, each with the time of the first such evidence. */
     final Map<Instance, Long> holders = new LinkedHashMap<>();
 
+    /** When each member has last emitted this write. */
+    final Map<Instance, Long> emittedAt = new LinkedHashMap<>();
+
     /** The lifetime; 0 without one. */
     long lifetime;
 
