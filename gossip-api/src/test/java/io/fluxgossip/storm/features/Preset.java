@@ -42,6 +42,12 @@ import java.util.Set;
 /** A selection of features and faults that aims the storm at one subject. {@link Script} has the steps of each. */
 @SuppressWarnings("ImmutableEnumChecker") // the sets are private, and are never changed
 enum Preset {
+    /** Comes first, since {@code mvn verify} runs only the first seeds, and a mixed one can take many seconds. */
+    MERGING(
+            4,
+            Phase.RECOVERY,
+            Set.of(COUNTERS, SETS, SIBLINGS, MERGE_FUNCTION, MODES, PARTITIONS, PAUSES, CRASHES, Feature.LEAVES),
+            Set.of(LOSS)),
     MIXED(10, Phase.IDLE, Set.of(), EnumSet.allOf(Feature.class)),
     WORK(4, Phase.IDLE, Set.of(SHARDS, SINGLETON), EnumSet.complementOf(EnumSet.range(VALUES, Feature.EVENTS))),
     ORDERED(
@@ -54,11 +60,6 @@ enum Preset {
             Phase.RECOVERY,
             Set.of(Feature.EVENTS, MANY_EVENTS, PARTITIONS, LOSS, PAUSES, CRASHES, Feature.LEAVES),
             Set.of(UNPACKED_EVENTS, MODES, CLOCKS, SHORT_RETENTION)),
-    MERGING(
-            4,
-            Phase.RECOVERY,
-            Set.of(COUNTERS, SETS, SIBLINGS, MERGE_FUNCTION, MODES, PARTITIONS, PAUSES, CRASHES, Feature.LEAVES),
-            Set.of(LOSS)),
     REPLACEMENTS(
             1,
             Phase.RECOVERY,
