@@ -11,8 +11,8 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.model.Address;
 import io.fluxgossip.fixtures.LockingStorage;
+import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.testing.MemoryStorage;
@@ -201,7 +201,10 @@ class StopsAndRestartsTest {
         AtomicInteger lookups = new AtomicInteger();
         Address first = cluster.node("n1").address();
         List<Address> listed = List.of(first, new Address("late", first.port()));
-        cluster.add("early", node -> node.seeds(Seeds.lookedUp("seeds", Mono.just(listed).doOnNext(_ -> lookups.incrementAndGet()))));
+        cluster.add(
+                "early",
+                node -> node.seeds(
+                        Seeds.lookedUp("seeds", Mono.just(listed).doOnNext(_ -> lookups.incrementAndGet()))));
         cluster.advance(ofSeconds(31));
         assertThat(lookups).as("lookups while the seed is down").hasValueGreaterThan(5);
         cluster.add("late");

@@ -1,6 +1,6 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.BURST_WAS_RESTAMPED;
+import static io.fluxgossip.storm.Exemption.BURST_WAS_RESTAMPED;
 
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;

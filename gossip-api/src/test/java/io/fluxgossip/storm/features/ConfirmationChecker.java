@@ -1,10 +1,10 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.ACK_FAILS_AFTER_A_FAULT;
-import static io.fluxgossip.storm.FeatureExemption.AWAITED_WRITER_HAS_CRASHED;
-import static io.fluxgossip.storm.FeatureExemption.CONVERGED_IS_SILENT;
-import static io.fluxgossip.storm.FeatureExemption.CONVERGED_WITHOUT_A_FAILED_MEMBER;
-import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.Exemption.ACK_FAILS_AFTER_A_FAULT;
+import static io.fluxgossip.storm.Exemption.AWAITED_WRITER_HAS_CRASHED;
+import static io.fluxgossip.storm.Exemption.CONVERGED_IS_SILENT;
+import static io.fluxgossip.storm.Exemption.CONVERGED_WITHOUT_A_FAILED_MEMBER;
+import static io.fluxgossip.storm.Exemption.NODE_LACKS_ROOM;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Ack;

@@ -1,11 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.EVENTS_DO_NOT_FIT;
-import static io.fluxgossip.storm.FeatureExemption.EVENTS_END_WITH_THEIR_SENDER;
-import static io.fluxgossip.storm.FeatureExemption.EVENTS_EXPIRE_AT_A_CLOCK_JUMP;
-import static io.fluxgossip.storm.FeatureExemption.EVENT_PRECEDES_THE_SUBSCRIPTION;
-import static io.fluxgossip.storm.FeatureExemption.SLOW_SUBSCRIBER_MISSES_EVENTS;
-import static io.fluxgossip.storm.FeatureExemption.SUBSCRIBER_WAS_DISCONNECTED;
+import static io.fluxgossip.storm.Exemption.EVENTS_DO_NOT_FIT;
+import static io.fluxgossip.storm.Exemption.EVENTS_END_WITH_THEIR_SENDER;
+import static io.fluxgossip.storm.Exemption.EVENTS_EXPIRE_AT_A_CLOCK_JUMP;
+import static io.fluxgossip.storm.Exemption.EVENT_PRECEDES_THE_SUBSCRIPTION;
+import static io.fluxgossip.storm.Exemption.SLOW_SUBSCRIBER_MISSES_EVENTS;
+import static io.fluxgossip.storm.Exemption.SUBSCRIBER_WAS_DISCONNECTED;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 

@@ -1,6 +1,6 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.FAULT_DELAYS_THE_WRITE;
+import static io.fluxgossip.storm.Exemption.FAULT_DELAYS_THE_WRITE;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Codec;

@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_AFTER_A_SILENT_CUT;
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_NEEDS_AN_UNREACHABLE_MEMBER;
+import static io.fluxgossip.storm.Exemption.LEAVE_AFTER_A_SILENT_CUT;
+import static io.fluxgossip.storm.Exemption.LEAVE_NEEDS_AN_UNREACHABLE_MEMBER;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 

@@ -1,11 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.CLEANUP_IS_STILL_SPREADING;
-import static io.fluxgossip.storm.FeatureExemption.FULL_MEMBER_IS_OFFERED_ENTRIES_LATE;
-import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.PURGED_OWNED_VALUE_IS_OFFERED;
-import static io.fluxgossip.storm.FeatureExemption.READER_HOLDS_MORE;
-import static io.fluxgossip.storm.FeatureExemption.STATES_OF_FULL_MEMBERS_DIFFER;
+import static io.fluxgossip.storm.Exemption.CLEANUP_IS_STILL_SPREADING;
+import static io.fluxgossip.storm.Exemption.FULL_MEMBER_IS_OFFERED_ENTRIES_LATE;
+import static io.fluxgossip.storm.Exemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.Exemption.PURGED_OWNED_VALUE_IS_OFFERED;
+import static io.fluxgossip.storm.Exemption.READER_HOLDS_MORE;
+import static io.fluxgossip.storm.Exemption.STATES_OF_FULL_MEMBERS_DIFFER;
 
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.storm.Coverage;

@@ -1,8 +1,8 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
-import static io.fluxgossip.storm.FeatureExemption.STRICT_REMOVAL_HAS_WAITED;
-import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
+import static io.fluxgossip.storm.Exemption.DELETE_MAY_BE_FORGOTTEN;
+import static io.fluxgossip.storm.Exemption.STRICT_REMOVAL_HAS_WAITED;
+import static io.fluxgossip.storm.Exemption.VALUE_MAY_HAVE_ENDED;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.MergingTopic;

@@ -1,8 +1,8 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_OF_A_READER;
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_A_DISK;
-import static io.fluxgossip.storm.FeatureExemption.LEAVE_WAITS_FOR_ROOM;
+import static io.fluxgossip.storm.Exemption.LEAVE_OF_A_READER;
+import static io.fluxgossip.storm.Exemption.LEAVE_WAITS_FOR_A_DISK;
+import static io.fluxgossip.storm.Exemption.LEAVE_WAITS_FOR_ROOM;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Topic;

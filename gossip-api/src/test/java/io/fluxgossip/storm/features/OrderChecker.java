@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.READER_OF_STEPS_WAS_AWAY;
-import static io.fluxgossip.storm.FeatureExemption.TWO_MIRRORS_HAVE_RUN;
+import static io.fluxgossip.storm.Exemption.READER_OF_STEPS_WAS_AWAY;
+import static io.fluxgossip.storm.Exemption.TWO_MIRRORS_HAVE_RUN;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 

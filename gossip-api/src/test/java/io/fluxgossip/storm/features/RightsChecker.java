@@ -1,6 +1,6 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.PUSH_REPAIRS_THE_TREE;
+import static io.fluxgossip.storm.Exemption.PUSH_REPAIRS_THE_TREE;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 

@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.FAULT_DELAYS_THE_WRITE;
-import static io.fluxgossip.storm.FeatureExemption.ROOM_LEAVE_FAILS_AFTER_A_FAULT;
+import static io.fluxgossip.storm.Exemption.FAULT_DELAYS_THE_WRITE;
+import static io.fluxgossip.storm.Exemption.ROOM_LEAVE_FAILS_AFTER_A_FAULT;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;

@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.STALENESS_WITHOUT_AN_ABSENT_HOLDER;
+import static io.fluxgossip.storm.Exemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.Exemption.STALENESS_WITHOUT_AN_ABSENT_HOLDER;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Ack;

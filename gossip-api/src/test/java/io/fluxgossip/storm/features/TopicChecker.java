@@ -1,11 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.NODE_LACKS_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.OWNED_VALUE_WAS_DISPLACED;
-import static io.fluxgossip.storm.FeatureExemption.OWNER_IS_LEAVING;
-import static io.fluxgossip.storm.FeatureExemption.READY_AMONG_UNREACHABLE_MEMBERS;
-import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER;
-import static io.fluxgossip.storm.FeatureExemption.READY_WITHOUT_ROOM;
+import static io.fluxgossip.storm.Exemption.NODE_LACKS_ROOM;
+import static io.fluxgossip.storm.Exemption.OWNED_VALUE_WAS_DISPLACED;
+import static io.fluxgossip.storm.Exemption.OWNER_IS_LEAVING;
+import static io.fluxgossip.storm.Exemption.READY_AMONG_UNREACHABLE_MEMBERS;
+import static io.fluxgossip.storm.Exemption.READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER;
+import static io.fluxgossip.storm.Exemption.READY_WITHOUT_ROOM;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;

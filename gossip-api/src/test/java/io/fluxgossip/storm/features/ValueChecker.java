@@ -1,10 +1,10 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.CONDITIONAL_WRITE_HAS_WAITED;
-import static io.fluxgossip.storm.FeatureExemption.DELETED_VALUE_WAS_BEYOND_A_GAP;
-import static io.fluxgossip.storm.FeatureExemption.DELETE_MAY_BE_FORGOTTEN;
-import static io.fluxgossip.storm.FeatureExemption.VALUE_MAY_HAVE_ENDED;
-import static io.fluxgossip.storm.FeatureExemption.VIEW_WAITS_FOR_READINESS;
+import static io.fluxgossip.storm.Exemption.CONDITIONAL_WRITE_HAS_WAITED;
+import static io.fluxgossip.storm.Exemption.DELETED_VALUE_WAS_BEYOND_A_GAP;
+import static io.fluxgossip.storm.Exemption.DELETE_MAY_BE_FORGOTTEN;
+import static io.fluxgossip.storm.Exemption.VALUE_MAY_HAVE_ENDED;
+import static io.fluxgossip.storm.Exemption.VIEW_WAITS_FOR_READINESS;
 import static java.time.Duration.ofMillis;
 
 import io.fluxgossip.Change;

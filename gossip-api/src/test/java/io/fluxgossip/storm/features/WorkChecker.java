@@ -1,11 +1,11 @@
 package io.fluxgossip.storm.features;
 
-import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_HAS_SUBSCRIBED_AGAIN;
-import static io.fluxgossip.storm.FeatureExemption.CANDIDATE_LACKS_ROOM;
-import static io.fluxgossip.storm.FeatureExemption.MAJORITY_HOLDER_IS_PAUSED;
-import static io.fluxgossip.storm.FeatureExemption.MAJORITY_WORK_IS_SLOW_TO_STOP;
-import static io.fluxgossip.storm.FeatureExemption.WORK_MOVES_DURING_A_FAULT;
-import static io.fluxgossip.storm.FeatureExemption.WORK_RUNS_ON_BOTH_SIDES;
+import static io.fluxgossip.storm.Exemption.CANDIDATE_HAS_SUBSCRIBED_AGAIN;
+import static io.fluxgossip.storm.Exemption.CANDIDATE_LACKS_ROOM;
+import static io.fluxgossip.storm.Exemption.MAJORITY_HOLDER_IS_PAUSED;
+import static io.fluxgossip.storm.Exemption.MAJORITY_WORK_IS_SLOW_TO_STOP;
+import static io.fluxgossip.storm.Exemption.WORK_MOVES_DURING_A_FAULT;
+import static io.fluxgossip.storm.Exemption.WORK_RUNS_ON_BOTH_SIDES;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
