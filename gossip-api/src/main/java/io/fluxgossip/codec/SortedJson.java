@@ -1,10 +1,12 @@
 package io.fluxgossip.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.AbstractSet;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -77,6 +79,25 @@ final class SortedJson extends ValueSerializerModifier {
                 : writer.writeValueAsString(value);
     }
 
+    /** Stays a set for {@link JsonTree}, and hashes no element, whose {@code hashCode} may be cyclic. */
+    private static final class InOrder<E extends @Nullable Object> extends AbstractSet<E> {
+        private final List<E> elements;
+
+        InOrder(List<E> elements) {
+            this.elements = elements;
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return elements.iterator();
+        }
+
+        @Override
+        public int size() {
+            return elements.size();
+        }
+    }
+
     /** Writes a set, with the type of each element where the declared type asks for that. */
     private final class Elements extends StdContainerSerializer<Set<?>> {
         private final JavaType declared;
@@ -100,7 +121,7 @@ final class SortedJson extends ValueSerializerModifier {
                     .thenComparing(element -> textOf(mapper.writerFor(declared), element))
                     .thenComparing(
                             element -> element == null ? "" : element.getClass().getName());
-            Set<?> sorted = new LinkedHashSet<>(elements.stream().sorted(order).toList());
+            Set<?> sorted = new InOrder<>(elements.stream().sorted(order).toList());
             ((CollectionSerializer)
                             new CollectionSerializer(declared, false, names, null).createContextual(context, _property))
                     .serialize(sorted, out, context);
