@@ -53,6 +53,7 @@ public final class BusyStorm implements LongConsumer {
     /** Number of values of 1 kB that take more than one message. */
     private static final int BACKLOG_VALUES = 150;
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         MODE_WHEN_READY,
         SWITCHED_MODE_WHEN_READY,

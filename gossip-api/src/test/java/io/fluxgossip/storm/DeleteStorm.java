@@ -40,6 +40,7 @@ public final class DeleteStorm implements LongConsumer {
     private static final int STEPS = 50;
     private static final int MAX_INSTANCES = 7;
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         DELETED_VALUE,
         KEPT_VALUE

@@ -95,6 +95,7 @@ final class LifecycleChecks {
 
     private boolean faulty;
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         READY,
         READY_BESIDE_A_SURVIVOR,

@@ -41,6 +41,7 @@ public final class RolloutStorm implements LongConsumer {
 
     private static final Duration STEP = ofMillis(500);
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         READY_DURING_THE_FAULT,
         READY_AFTER_THE_FAULT

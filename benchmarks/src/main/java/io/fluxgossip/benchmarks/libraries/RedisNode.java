@@ -109,8 +109,7 @@ final class RedisNode implements Node {
         events(rows -> {
             String[] words = rows.split(" ", -1);
             for (int key = 0; key < words.length; key += 2) {
-                replica.put(words[key], words[key + 1]);
-                subscriber.accept(words[key + 1]);
+                subscriber.accept(replica.merge(words[key], words[key + 1], (_, next) -> next));
             }
         });
     }

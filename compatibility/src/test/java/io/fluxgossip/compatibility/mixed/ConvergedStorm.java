@@ -45,6 +45,7 @@ final class ConvergedStorm {
 
     private static final List<String> ACKS = List.of("all", "holders", "holders", "majority");
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         CONFIRMATION,
         CONVERGED_STATE,

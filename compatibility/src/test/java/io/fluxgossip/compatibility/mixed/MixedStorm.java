@@ -32,6 +32,7 @@ final class MixedStorm {
     private static final Duration LONGEST_CALM = Duration.ofMinutes(5);
     private static final Duration EVENTS = Duration.ofSeconds(10);
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         VALUE_OF_THE_RELEASE_ON_THIS_BUILD,
         VALUE_OF_THIS_BUILD_ON_THE_RELEASE,

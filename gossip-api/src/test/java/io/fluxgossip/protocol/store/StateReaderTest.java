@@ -96,8 +96,7 @@ class StateReaderTest {
         receive(here, run(origin(2), 0, 6, "l"));
         State all = reader(Digest.EMPTY, 1_000).next(0);
         assertThat(all.last()).isTrue();
-        assertThat(all.delta())
-                .isEqualTo(Delta.of(run(origin(1), 0, 5, "k").withHorizon(8), run(origin(2), 0, 6, "l")));
+        assertThat(all.delta()).isEqualTo(Delta.of(run(origin(1), 0, 5, "k"), run(origin(2), 0, 6, "l")));
         assertThat(all.beyondGaps()).isEqualTo(Delta.of(run(origin(1), 7, 8, "beyond a gap")));
     }
 

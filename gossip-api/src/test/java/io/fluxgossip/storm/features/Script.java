@@ -345,7 +345,7 @@ final class Script {
                 add(Action.WRITE_GROUPS, 1);
             }
             steps.add(Step.waiting(oneOf(List.of(0, 100, 30_000))));
-            int node = running.remove(running.getFirst() == 2 ? 0 : random.nextInt(running.size()));
+            int node = running.remove(/* index */ running.getFirst() == 2 ? 0 : random.nextInt(running.size()));
             steps.add(new Step(Action.LEAVE, node, 0, 0));
             steps.add(Step.waiting(20_000));
         }

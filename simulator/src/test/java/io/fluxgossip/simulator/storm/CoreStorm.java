@@ -45,6 +45,7 @@ public final class CoreStorm implements LongConsumer {
     /** Allowance for the interval of garbage collection and for clock skew. */
     private static final Duration PURGE_SLACK = Duration.ofMillis(1_500);
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         TOMBSTONES_ARE_PURGED,
         PUSHES_REACH_ALL

@@ -54,6 +54,7 @@ public final class MixedFaultStorm implements LongConsumer {
     /** More than a heap budget is charged for any entry, including its share of the reserve. */
     private static final int HEAP_PER_ENTRY = 400;
 
+    /** The checks of this storm, each of which has to run. */
     enum Check {
         AGREEMENT,
         NO_ENTRIES_WHEN_EQUAL,

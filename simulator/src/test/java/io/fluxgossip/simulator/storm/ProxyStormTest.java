@@ -73,7 +73,7 @@ class ProxyStormTest {
                     .as("a write after a quiet minute arrives at once")
                     .isTrue();
             for (int i = 0; i < 4; i++) {
-                Check check = Check.values()[random.nextInt(isBehindNat ? 2 : 3)];
+                Check check = List.of(Check.values()).get(random.nextInt(isBehindNat ? 2 : 3));
                 String fault = fault(check);
                 simulation.advance(ofSeconds(50));
                 assertThat(failures).as("failures after " + fault).isEmpty();

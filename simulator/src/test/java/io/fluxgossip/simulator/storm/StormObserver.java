@@ -128,7 +128,7 @@ final class StormObserver implements Observer {
         long closers = others.stream()
                 .filter(other -> closed.contains(new Closed(other.id(), agreed.topic())))
                 .count();
-        long excess = agreed.holding() - (agreed.members() - others.size());
+        long excess = (long) agreed.holding() - agreed.members() + others.size();
         if (excess > 0 && !Exemption.MEMBER_HAS_CLOSED_THE_TOPIC.appliesIf(excess <= closers)) {
             throw new AssertionError(agreed.holding() + " of " + agreed.members() + " are said to hold "
                     + agreed.topic() + " as " + node.id() + " " + ReplicaDump.of(node, agreed.topic())
