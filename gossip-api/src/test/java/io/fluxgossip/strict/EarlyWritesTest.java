@@ -569,7 +569,7 @@ class EarlyWritesTest {
         void closeDoesNotWaitForAnEndlessPutAllLongAfterTheCheck() {
             topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
             time.advanceTimeBy(ofSeconds(10));
-            Await.until("the key is written", () -> topic.containsKey("k"));
+            topic.put("after the batches that have waited", "v").block(LIMIT);
             time.advanceTimeBy(ofSeconds(5));
 
             closeWithTheOnlyCopy(node);
