@@ -1,6 +1,7 @@
 package io.fluxgossip.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -55,6 +56,7 @@ class StorageFaultsTest {
     private UnaryOperator<Flux<Storage.Entry>> readings = UnaryOperator.identity();
     private final NavigableMap<Long, Integer> bytesByGeneration = new TreeMap<>();
     private int largestJournalBytes;
+    private boolean hasRoom = true;
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1, 1, node -> node.storage((name, id) -> disk.open(name, id).map(Changed::new)));
 
@@ -76,6 +78,11 @@ class StorageFaultsTest {
                 int total = bytesByGeneration.values().stream().reduce(0, Integer::sum);
                 largestJournalBytes = Math.max(largestJournalBytes, total);
             });
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return hasRoom && super.hasRoom();
         }
 
         @Override
@@ -159,6 +166,22 @@ class StorageFaultsTest {
         assertThat(largestJournalBytes).isLessThan(maxCopies * keys * 1_020 + 3_000_000);
         Map<String, String> written = topic.snapshot();
         assertThat(crashAndRestart(node -> node).topic(spec).snapshot()).isEqualTo(written);
+    }
+
+    @Test
+    void journalThatFillsTheDiskAfterACrashIsRewrittenWithoutAWrite() {
+        deletions = _ -> Mono.never();
+        writeEnoughForARewrite(filled(SPEC));
+        assertThat(bytesByGeneration).hasSizeGreaterThan(2);
+        deletions = UnaryOperator.identity();
+        Topic<String, String> restarted = crashAndRestart(node -> node).topic(SPEC);
+        hasRoom = false;
+
+        assertThatThrownBy(() -> cluster.await(restarted.put("key0", "v"))).isInstanceOf(StorageException.class);
+        cluster.advance(Duration.ofSeconds(5));
+
+        assertThat(bytesByGeneration.values().stream().reduce(0, Integer::sum)).isLessThan(200_000);
+        assertThat(crashAndRestart(node -> node).topic(SPEC).size()).isEqualTo(100);
     }
 
     @Test

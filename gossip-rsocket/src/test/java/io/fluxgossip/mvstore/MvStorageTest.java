@@ -87,6 +87,20 @@ class MvStorageTest {
     }
 
     @Test
+    void closeDeletesAnUnfinishedCopyAndKeepsTheChangesBesideIt() {
+        Storage.Journal journal = open();
+        List<Storage.JournalRecord> whole = List.of(journalRecord("t", 1, 0), journalRecord("t", 3, 1));
+        whole.forEach(next -> await(journal.append(next, false)));
+        State piece = new State("t", whole.getFirst().state().delta(), Delta.EMPTY, /* last= */ false);
+        await(journal.append(new Storage.JournalRecord(2, 1_002, piece), true));
+        journal.close().block(LIMIT);
+
+        Storage.Journal reopened = open();
+        assertThat(read(reopened)).isEqualTo(whole);
+        reopened.close().block(LIMIT);
+    }
+
+    @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void compactingOnCloseKeepsTheRecordsAndThePermissionsAndLeavesNoOtherFile() throws IOException {
         Storage.Journal journal = openSparse();

@@ -313,7 +313,9 @@ public final class JournalWriter {
         if (failure == null && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
-        checkRoom();
+        if (!checkRoom()) {
+            measureExcess(); // Refused writes append nothing that would begin a rewrite.
+        }
         totalBytes = journalBytes();
         gate.setClosed(needsBackpressure());
         if (phase != Phase.IDLE || !hasPendingWork()) {
@@ -507,11 +509,7 @@ public final class JournalWriter {
      * each piece of changes, so that the two kinds alternate.
      */
     private void advanceRewrite() {
-        if (copy instanceof Copy.None && mayDelete && undeletedBefore == null) {
-            policy.onAppended(journalBytes(), hasRoom, loop.now());
-        } else {
-            policy.returnLoan();
-        }
+        measureExcess();
         if (isRewriteDue()) {
             policy.returnLoan();
             dates.onRewriteBegun();
@@ -528,6 +526,15 @@ public final class JournalWriter {
                 }
                 writeIfDue();
             });
+        }
+    }
+
+    private void measureExcess() {
+        if (copy instanceof Copy.None && mayDelete && undeletedBefore == null) {
+            // With another setting, a rewrite that does not fit would keep deletes from being stored too.
+            policy.onAppended(journalBytes(), /* needsRoom= */ !hasRoom && fsync.isEachWrite(), loop.now());
+        } else {
+            policy.returnLoan();
         }
     }
 

@@ -63,13 +63,13 @@ final class RewritePolicy {
     }
 
     /** Borrows what a journal of this size has beyond its limit. */
-    void onAppended(long journalBytes, boolean hasRoom, long nowMillis) {
+    void onAppended(long journalBytes, boolean needsRoom, long nowMillis) {
         if (borrowedBytes == 0) {
             borrowedSinceMillis = nowMillis;
         }
         returnLoan();
         long excessBytes = journalBytes - (long) (REWRITE_RATIO * copyBytes());
-        isSpaceNeeded = !hasRoom && excessBytes > MIN_FREED_BYTES;
+        isSpaceNeeded = needsRoom && excessBytes > MIN_FREED_BYTES;
         borrowedBytes = Math.max(0, excessBytes - allowance.shareBytes());
         allowance.borrow(borrowedBytes);
     }
