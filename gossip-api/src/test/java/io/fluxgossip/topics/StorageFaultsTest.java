@@ -1,5 +1,6 @@
 package io.fluxgossip.topics;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,8 +28,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,8 @@ class StorageFaultsTest {
     private UnaryOperator<Mono<Void>> deletions = UnaryOperator.identity();
     private UnaryOperator<Flux<Storage.Entry>> readings = UnaryOperator.identity();
     private final NavigableMap<Long, Integer> bytesByGeneration = new TreeMap<>();
+    private final Set<Long> begunGenerations = new TreeSet<>();
+    private final Set<Long> generationsWithAnEnd = new TreeSet<>();
     private int largestJournalBytes;
     private boolean hasRoom = true;
     private final SimulatedCluster cluster = SimulatedCluster.of(
@@ -75,6 +80,10 @@ class StorageFaultsTest {
         public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
             return super.append(next, forced).doOnNext(bytes -> {
                 bytesByGeneration.merge(next.generation(), bytes, Integer::sum);
+                begunGenerations.add(next.generation());
+                if (next.state().last()) {
+                    generationsWithAnEnd.add(next.generation());
+                }
                 int total = bytesByGeneration.values().stream().reduce(0, Integer::sum);
                 largestJournalBytes = Math.max(largestJournalBytes, total);
             });
@@ -182,6 +191,24 @@ class StorageFaultsTest {
 
         assertThat(bytesByGeneration.values().stream().reduce(0, Integer::sum)).isLessThan(200_000);
         assertThat(crashAndRestart(node -> node).topic(SPEC).size()).isEqualTo(100);
+    }
+
+    @Test
+    void eachGenerationOfChangesHasTheEndOfABatch() {
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        String value = "v".repeat(30_000);
+        IntFunction<Mono<Void>> batchOf =
+                keys -> topic.putAll(IntStream.range(0, keys).boxed().collect(toMap(key -> "key" + key, _ -> value)));
+        cluster.await(batchOf.apply(100));
+        while (begunGenerations.size() == 1) {
+            cluster.await(batchOf.apply(1));
+            cluster.advance(Duration.ofMillis(100));
+        }
+
+        cluster.await(batchOf.apply(100)); // It exceeds the limit as the first batch of its generation.
+        cluster.advance(Duration.ofSeconds(2));
+
+        assertThat(begunGenerations).hasSizeGreaterThan(3).isEqualTo(generationsWithAnEnd);
     }
 
     @Test

@@ -101,6 +101,25 @@ class MvStorageTest {
     }
 
     @Test
+    void closeKeepsABatchOfAnEarlierRunThatHasEndedInAnotherGeneration(@TempDir Path afterCrash) throws IOException {
+        Storage.Journal journal = open();
+        State piece = new State("t", journalRecord("t", 2, 1).state().delta(), Delta.EMPTY, /* last= */ false);
+        List<Storage.JournalRecord> confirmed =
+                List.of(journalRecord("t", 1, 0), new Storage.JournalRecord(2, 1_001, piece), journalRecord("t", 4, 2));
+        confirmed.forEach(next -> await(journal.append(next, true)));
+        Files.copy(file(), afterCrash.resolve(file().getFileName()));
+        journal.close().block(LIMIT);
+
+        Storage.Journal next = await(MvStorage.in(afterCrash).open("shop", NODE));
+        await(next.append(new Storage.JournalRecord(5, 1_003, piece), true));
+        next.close().block(LIMIT);
+
+        Storage.Journal last = await(MvStorage.in(afterCrash).open("shop", NODE));
+        assertThat(read(last)).isEqualTo(confirmed);
+        last.close().block(LIMIT);
+    }
+
+    @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void compactingOnCloseKeepsTheRecordsAndThePermissionsAndLeavesNoOtherFile() throws IOException {
         Storage.Journal journal = openSparse();

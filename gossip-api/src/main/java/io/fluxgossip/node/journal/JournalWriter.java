@@ -510,7 +510,8 @@ public final class JournalWriter {
      */
     private void advanceRewrite() {
         measureExcess();
-        if (isRewriteDue()) {
+        // The storage may delete a generation in which no batch has ended, so the changes leave none behind.
+        if (isRewriteDue() && (isBatchEnded || changes.hasWholeBatch)) {
             policy.returnLoan();
             dates.onRewriteBegun();
             otherBytes = journalBytes();
