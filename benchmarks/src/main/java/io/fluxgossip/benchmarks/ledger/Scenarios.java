@@ -3,6 +3,7 @@ package io.fluxgossip.benchmarks.ledger;
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
@@ -47,10 +48,11 @@ final class Scenarios {
         recordDialsPerPair(cluster);
     }
 
-    /** Counts 30 s, from 10 s after the nodes of a new cluster agree on the members. Idle is two minutes later. */
+    /** Counts 30 s, from 10 s after the nodes of a new cluster agree and are up. Idle is two minutes later. */
     static void afterAgreement(MeteredCluster cluster) {
         cluster.start(3, Scenarios::topic);
         cluster.secondsUntil(cluster::membersAgree);
+        cluster.secondsUntil(() -> cluster.nodes().stream().allMatch(Scenarios::isUp));
         cluster.run(10);
         cluster.begin();
         cluster.run(30);
@@ -60,6 +62,10 @@ final class Scenarios {
         cluster.begin();
         cluster.run(30);
         cluster.record("bytes-relative-to-idle", early / cluster.bytesPerNode());
+    }
+
+    private static boolean isUp(GossipNode node) {
+        return node.currentHealth().state() == Health.State.UP;
     }
 
     /** Counts the fifth minute of a cluster without writes. */
