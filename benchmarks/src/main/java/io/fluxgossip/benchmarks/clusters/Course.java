@@ -10,9 +10,7 @@ public enum Course {
     /** Only the figures that a {@link Comparison} uses. */
     TURN(1_500, 10_000, 300, 4_000, 5_000, 20_000, 5_000, 200),
     /** Only heap and traffic, which need no warm-up. */
-    TRAFFIC(10, 0, 60, 4_000, 0, 0, 10_000, 8_000),
-    /** A smoke test. */
-    TINY(3, 200, 3, 10_000, 100, 500, 20_000, 200);
+    TRAFFIC(10, 0, 60, 4_000, 0, 0, 10_000, 8_000);
 
     /** Number of single updates that are measured directly after the start, before the JIT compiler has run. */
     final int first;
@@ -50,11 +48,6 @@ public enum Course {
 
     /** Returns the numbers of keys at which a node joins in the same JVM. */
     List<Integer> joins() {
-        return this == TURN ? List.of() : this == TINY ? List.of(1_000) : List.of(1_000, 10_000, 100_000);
-    }
-
-    /** Returns the number of keys at which a node joins from a new process. */
-    int processKeys() {
-        return this == TINY ? 1_000 : 100_000;
+        return this == TURN ? List.of() : List.of(1_000, 10_000, 100_000);
     }
 }

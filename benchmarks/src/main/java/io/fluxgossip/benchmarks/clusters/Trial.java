@@ -32,6 +32,7 @@ public final class Trial {
     private static final Duration SETTLING = Duration.ofMillis(1_500);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(5);
     private static final int KEYS = 1_000;
+    private static final int PROCESS_KEYS = 100_000;
     private static final int LOAD_BATCH = 1_000;
     private static final String PADDING = "x".repeat(1_024);
 
@@ -88,7 +89,7 @@ public final class Trial {
                 figures.accept(Figure.valueOf("JOIN_" + keys), join(keys));
             }
             if (all && library.spansProcesses()) {
-                figures.accept(Figure.PROCESS, joinFromProcess(course.processKeys()));
+                figures.accept(Figure.PROCESS, joinFromProcess(PROCESS_KEYS));
             }
         } finally {
             Node.closeAll(nodes);

@@ -19,7 +19,6 @@ public final class EdgeRuns {
      */
     public record Size(int updates, int turns, int singles) {
         public static final Size FULL = new Size(100_000, 12, 400);
-        public static final Size TINY = new Size(1_000, 2, 10);
     }
 
     private static final int HOT_KEYS = 1_000;

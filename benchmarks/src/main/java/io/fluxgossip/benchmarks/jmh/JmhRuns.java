@@ -34,7 +34,6 @@ public final class JmhRuns {
     public record Size(int forks, int warmUps, int iterations, double seconds, int keys) {
         public static final Size FULL = new Size(1, 4, 5, 0.5, 100_000);
         public static final Size QUICK = new Size(1, 3, 3, 0.3, 100_000);
-        public static final Size TINY = new Size(0, 0, 1, 0.01, 1_000);
     }
 
     public static final List<Class<?>> ALL = List.of(

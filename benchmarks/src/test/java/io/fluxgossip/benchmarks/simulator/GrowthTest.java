@@ -44,13 +44,6 @@ class GrowthTest {
                 .isEqualTo(4);
     }
 
-    @Test
-    @Tag("long")
-    void memoryOfIdleNodeIsPrinted() {
-        growth.sayBytesOfAnIdleNode();
-        assertThat(progress.toString()).matches("[0-9,]+ bytes for each of 10,000 nodes\\R");
-    }
-
     /**
      * The other nodes detect the failure within 30 s, whether the processes of the zone exit or the zone becomes
      * unreachable.

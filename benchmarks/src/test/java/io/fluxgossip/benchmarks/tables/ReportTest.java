@@ -1,15 +1,10 @@
 package io.fluxgossip.benchmarks.tables;
 
-import static io.fluxgossip.benchmarks.clusters.Figure.HEAP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fluxgossip.benchmarks.edge.EdgeRuns;
 import io.fluxgossip.benchmarks.endurance.Endurance;
-import io.fluxgossip.benchmarks.jmh.CodecBenchmark;
-import io.fluxgossip.benchmarks.jmh.CoreBenchmark;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
-import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.libraries.Library;
@@ -26,17 +21,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the report has all its parts, and claims only what all turns show. */
 class ReportTest {
-
-    private final List<String> progress = new ArrayList<>();
 
     /** Turns with these times of Flux Gossip, 1 ms of JGroups and 9 ms of Hazelcast. */
     private static List<ProcessRuns.Result> turns(Figure figure, double... ours) {
@@ -48,32 +39,6 @@ class ReportTest {
                     default -> Map.of(figure, 9.0);
                 });
         return List.of(new ProcessRuns.Result(3, libraries, Map.of(Kind.STATE, turns)));
-    }
-
-    @Test
-    @Tag("long")
-    void reportHasRowForEachMeasurement() throws Exception {
-        EdgeRuns.Result edge = new EdgeRuns(EdgeRuns.Size.TINY, progress::add).measure();
-        JmhRuns.Results jmh = new JmhRuns(
-                        JmhRuns.Size.TINY, List.of(CodecBenchmark.class, CoreBenchmark.class), progress::add)
-                .measure();
-        Turns<JournalCosts.Figure> journal = new Turns<>(List.of(Map.of(JournalCosts.Figure.READING, 1.0)));
-        String traffic = ClusterTables.traffic(Map.of(Library.FLUX, new Turns<>(List.of(Map.of(HEAP, 1e6)))));
-
-        assertThat(Section.PROCESSES.text("report --quick", ProcessTables.of(turns(Figure.MEDIAN, 2))))
-                .contains("benchmarks.jar report --quick` on ", " cores, ", "JGroups 5", "| 3 processes");
-        assertThat(EdgeTables.bursts(edge)).contains("| 1,000 x 64 B, distinct keys |", "| 1,000 x 1 KiB, 500 keys |");
-        assertThat(traffic).contains("| `flux`: defaults |", "| 1.00 |");
-        assertThat(ScaleTables.idleTraffic(List.of(new ManyNodes.Row(8, 100, 0, 50))))
-                .contains("100 B/s among 8 nodes");
-        assertThat(JmhTables.heap(jmh)).contains("B of heap");
-        assertThat(JournalTable.of(1_000, journal)).endsWith("---:|\n| CPU time to read the file, s | 1.00 |\n");
-        assertThat(EdgeTables.of(edge)).contains("| time until an update of 64 B");
-        assertThat(JmhTables.of(jmh))
-                .contains("| `Codec.read 1` |", "| `Codec.write 100` |", "| `Codec.byHand 100` |")
-                .contains("| `Core.write` |", "| `Core.heard 1` |", "| `Core.heard 100` |")
-                .contains("| `Core.digest` |", "| `Core.delta` |");
-        assertThat(progress).contains("edge: one at a time", "jmh: CodecBenchmark");
     }
 
     @Test

@@ -1,4 +1,0 @@
-@NullMarked
-package io.fluxgossip.benchmarks.caches;
-
-import org.jspecify.annotations.NullMarked;

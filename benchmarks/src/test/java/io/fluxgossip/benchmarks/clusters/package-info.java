@@ -1,4 +1,0 @@
-@NullMarked
-package io.fluxgossip.benchmarks.clusters;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.fluxgossip.benchmarks.crash;
-
-import org.jspecify.annotations.NullMarked;
