@@ -112,7 +112,8 @@ final class KeysAtMember extends KeyProof {
     }
 
     @Override
-    public @Nullable Set<Long> lackedKeys() {
+    @Nullable
+    Set<Long> lackedKeys() {
         return hasAnswer() && comparedUpTo == KeyRanges.POSITIONS ? missingWrites.keySet() : null;
     }
 
@@ -160,7 +161,7 @@ final class KeysAtMember extends KeyProof {
      * half of the list.
      */
     @Override
-    public boolean tryWithdraw(ReceiptRequest unanswered) {
+    boolean tryWithdraw(ReceiptRequest unanswered) {
         if (unanswered.writes().size() <= SAMPLE_WRITES || handedOver != null) {
             return false;
         }
@@ -217,7 +218,7 @@ final class KeysAtMember extends KeyProof {
      * it is never pushed, and not offered before the member has had time to notice that a burst is arriving.
      */
     @Override
-    public void repair(NodeId member, WriteTransfer transfer) {
+    void repair(NodeId member, WriteTransfer transfer) {
         List<HashedWrite> next = new ArrayList<>();
         while (!unrepaired.isEmpty() && next.size() < REPAIRED_WRITES) {
             next.add(unrepaired.remove());
@@ -238,7 +239,7 @@ final class KeysAtMember extends KeyProof {
      * gap, and then compete with the stream that fills it.
      */
     @Override
-    public boolean handOver(NodeId member, WriteTransfer transfer, boolean wasPrompt) {
+    boolean handOver(NodeId member, WriteTransfer transfer, boolean wasPrompt) {
         HandedOver last = handedOver;
         if (last == null && (!hasStartedExchange || transfer.isLineBusy(member)) && lacksOwnBurst()) {
             hasStartedExchange = true;

@@ -83,12 +83,12 @@ final class KeysHere extends KeyProof {
     }
 
     @Override
-    public boolean isAwaitingArrivals() {
+    boolean isAwaitingArrivals() {
         return !isComparing() && !missingWrites.isEmpty();
     }
 
     @Override
-    public void removeArrived() {
+    void removeArrived() {
         Iterator<HashedWrite> writes = missingWrites.values().iterator();
         while (writes.hasNext() && hasArrived(writes.next())) {
             writes.remove();
@@ -96,7 +96,7 @@ final class KeysHere extends KeyProof {
     }
 
     @Override
-    public Collection<HashedWrite> removeAllArrived() {
+    Collection<HashedWrite> removeAllArrived() {
         missingWrites.values().removeIf(this::hasArrived);
         return missingWrites.values();
     }
