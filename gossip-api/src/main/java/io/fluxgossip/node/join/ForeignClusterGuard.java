@@ -32,7 +32,7 @@ import java.util.zip.CRC32;
  * The name counts only if neither side can resolve it, as when its record has ended with the seed. A seed that is up
  * does not count: it gives the two nodes a member in common, unless its address was reused as well.
  */
-public final class ForeignClusterGuard {
+public record ForeignClusterGuard(NodeId self, Members members, SeedSearch seeds, boolean hasSeeds) {
 
     /** The reason for refusing a search that this node cannot judge yet. */
     public static final String STARTING = "this node is still starting";
@@ -45,18 +45,6 @@ public final class ForeignClusterGuard {
      * repeated with all.
      */
     private static final int FEW_LISTED = 4;
-
-    private final NodeId self;
-    private final Members members;
-    private final SeedSearch seeds;
-    private final boolean hasSeeds;
-
-    public ForeignClusterGuard(NodeId self, Members members, SeedSearch seeds, boolean hasSeeds) {
-        this.hasSeeds = hasSeeds;
-        this.self = self;
-        this.members = members;
-        this.seeds = seeds;
-    }
 
     /** Returns the search for the hello of a node that uses this dialer; empty if it is dialling no member. */
     public Bytes search(Dialer dialer) {

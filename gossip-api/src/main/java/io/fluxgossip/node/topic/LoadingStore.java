@@ -13,15 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The entries that readers see of a topic that is read from its journal after it was opened: none, until all records
  * have been applied. Before that, the replica has values that a later record deletes or replaces.
  */
-final class LoadingStore implements Store {
-
-    private final JournalContent content;
-    private final Replica empty;
-
-    LoadingStore(JournalContent content, Replica empty) {
-        this.content = content;
-        this.empty = empty;
-    }
+record LoadingStore(JournalContent content, Replica empty) implements Store {
 
     /** Returns the replica that may be read at this moment. */
     Replica visible() {

@@ -26,29 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Transfers the writes that a receipt has shown to be missing, on this node or on a peer. */
-public final class ExchangeWriteTransfer implements WriteTransfer {
-
-    private final CoreContext context;
-    private final Peers peers;
-    private final PeerSyncs syncs;
-    private final DivergenceRepairs repairs;
-    private final RangeProofs proofs;
-    private final Outbox outbox;
-
-    public ExchangeWriteTransfer(
-            CoreContext context,
-            Peers peers,
-            PeerSyncs syncs,
-            DivergenceRepairs repairs,
-            RangeProofs proofs,
-            Outbox outbox) {
-        this.proofs = proofs;
-        this.context = context;
-        this.peers = peers;
-        this.syncs = syncs;
-        this.repairs = repairs;
-        this.outbox = outbox;
-    }
+public record ExchangeWriteTransfer(
+        CoreContext context, Peers peers, PeerSyncs syncs, DivergenceRepairs repairs, RangeProofs proofs, Outbox outbox)
+        implements WriteTransfer {
 
     /**
      * Writes beyond the watermark are requested as gaps. The others are requested by version, and so are writes of

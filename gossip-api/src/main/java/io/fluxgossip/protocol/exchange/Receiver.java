@@ -20,35 +20,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A notice is processed even if its connection has closed meanwhile. An answer or a piece is dropped then, since the
  * request that it belongs to has ended with the connection, and the next one compares all topics again.
  */
-public final class Receiver {
-
-    private final CoreContext context;
-    private final Topics topics;
-    private final ConnectionPool links;
-    private final Membership membership;
-    private final Confirmations receipts;
-    private final PushReceiver pushes;
-    private final ExchangeInitiator initiator;
-    private final DivergenceRepairs repairs;
-
-    public Receiver(
-            CoreContext context,
-            Topics topics,
-            ConnectionPool links,
-            Membership membership,
-            Confirmations receipts,
-            PushReceiver pushes,
-            ExchangeInitiator initiator,
-            DivergenceRepairs repairs) {
-        this.context = context;
-        this.topics = topics;
-        this.links = links;
-        this.membership = membership;
-        this.receipts = receipts;
-        this.pushes = pushes;
-        this.initiator = initiator;
-        this.repairs = repairs;
-    }
+public record Receiver(
+        CoreContext context,
+        Topics topics,
+        ConnectionPool links,
+        Membership membership,
+        Confirmations receipts,
+        PushReceiver pushes,
+        ExchangeInitiator initiator,
+        DivergenceRepairs repairs) {
 
     public void receive(NodeId peer, Message.News message) {
         PeerLink link = links.up(peer);
