@@ -2,9 +2,6 @@ package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Dissemination.Auto;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.membership.Peers;
-import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
 
@@ -14,8 +11,8 @@ import java.util.List;
  */
 final class DirectMail extends Strategy {
 
-    DirectMail(CoreContext context, Peers peers, OpenTopic topic, PushTargets targets, PullRequests pulls) {
-        super(context, peers, topic, targets, pulls);
+    DirectMail(Strategies parts) {
+        super(parts);
     }
 
     /**

@@ -2,10 +2,7 @@ package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Topology;
-import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.topic.Neighbours;
-import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
 
 /** The strategy that pushes each update to all neighbours in a {@link Topology}, except the one that sent it. */
@@ -13,14 +10,8 @@ final class Flooding extends Strategy {
 
     private final Neighbours neighbours;
 
-    Flooding(
-            CoreContext context,
-            Peers peers,
-            OpenTopic topic,
-            PushTargets targets,
-            PullRequests pulls,
-            Topology topology) {
-        super(context, peers, topic, targets, pulls);
+    Flooding(Strategies parts, Topology topology) {
+        super(parts);
         this.neighbours = new Neighbours(context, topic, topology);
     }
 

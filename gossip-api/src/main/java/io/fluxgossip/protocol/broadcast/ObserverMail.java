@@ -11,8 +11,8 @@ final class ObserverMail extends Strategy {
     /** The strategy of the members. The observer keeps the connections that it would keep as one of them. */
     private final Strategy ofMembers;
 
-    ObserverMail(Strategy ofMembers) {
-        super(ofMembers.context, ofMembers.peers, ofMembers.topic, ofMembers.targets, ofMembers.pulls);
+    ObserverMail(Strategies parts, Strategy ofMembers) {
+        super(parts);
         this.ofMembers = ofMembers;
     }
 

@@ -7,14 +7,11 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.internal.NodeConfig.Timing;
 import io.fluxgossip.protocol.broadcast.ActiveRumor.Contact;
 import io.fluxgossip.protocol.context.Alarm;
-import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
-import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Run;
-import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -59,16 +56,9 @@ final class RumorMongering extends Strategy {
 
     private final Alarm roundAlarm;
 
-    RumorMongering(
-            CoreContext context,
-            Peers peers,
-            ConnectionPool links,
-            OpenTopic topic,
-            PushTargets targets,
-            PullRequests pulls,
-            Rumor settings) {
-        super(context, peers, topic, targets, pulls);
-        this.links = links;
+    RumorMongering(Strategies parts, Rumor settings) {
+        super(parts);
+        this.links = parts.links();
         this.settings = settings;
         this.roundAlarm = new Alarm(context, Timer.of(Timer.Kind.RUMOR_ROUND, topic.name()));
         this.feedbackTimes = new RttEstimator(settings.interval().toMillis(), INITIAL_FEEDBACK_TIMEOUT_MILLIS);
@@ -101,7 +91,7 @@ final class RumorMongering extends Strategy {
     }
 
     @Override
-    void runRumorRound() {
+    public void runRumorRound() {
         roundAlarm.onFired();
         activeRumors.values().forEach(rumors -> rumors.removeIf(this::shouldStop));
         activeRumors.values().removeIf(Deque::isEmpty);

@@ -23,7 +23,7 @@ import java.util.Optional;
  * <i>prune</i> asks a peer to stop pushing the topic, and a <i>graft</i> asks it to resume; only {@link PushTree}
  * and {@link ByZone} act on those.
  */
-abstract class Strategy {
+public abstract class Strategy {
 
     final CoreContext context;
     /** The members that receive this topic: those that may read it and are not known to have closed it. */
@@ -33,12 +33,12 @@ abstract class Strategy {
     final PushTargets targets;
     final PullRequests pulls;
 
-    Strategy(CoreContext context, Peers peers, OpenTopic topic, PushTargets targets, PullRequests pulls) {
-        this.context = context;
-        this.peers = peers;
-        this.topic = topic;
-        this.targets = targets;
-        this.pulls = pulls;
+    Strategy(Strategies parts) {
+        this.context = parts.context();
+        this.peers = parts.peers();
+        this.topic = parts.topic();
+        this.targets = parts.targets();
+        this.pulls = parts.pulls();
     }
 
     /** Returns whether local writes are pushed in a mode. */
@@ -74,10 +74,10 @@ abstract class Strategy {
     void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {}
 
     /** Handles a peer that pushes a backlog which another peer is delivering too. */
-    void onSecondSource(NodeId peer) {}
+    public void onSecondSource(NodeId peer) {}
 
     /** Sends the announcements that {@link PushTree} has collected. */
-    void announceCollected() {}
+    public void announceCollected() {}
 
     /** Handles an announcement of a peer's watermarks; by default, requests the writes that this node lacks. */
     void onAnnouncement(PeerLink from, Digest held, int hops) {
@@ -120,18 +120,18 @@ abstract class Strategy {
     }
 
     /** See {@link OverdueRequests}. */
-    DigestRequest requestOverdue(NodeId announcer, Digest known) {
+    public DigestRequest requestOverdue(NodeId announcer, Digest known) {
         return new DigestRequest.Fragment(topic.name(), known);
     }
 
     /** Handles a peer's request to stop pushing to it. */
-    void onPrune(NodeId from) {}
+    public void onPrune(NodeId from) {}
 
     /** Handles a peer's request to resume pushing to it. */
-    void onGraft(NodeId from) {}
+    public void onGraft(NodeId from) {}
 
     /** Runs the next round of rumors; only {@link RumorMongering} has rounds. */
-    void runRumorRound() {}
+    public void runRumorRound() {}
 
     /** Drops what was derived from {@link #peers}, after they have changed. */
     void onMembersChanged() {}

@@ -55,7 +55,7 @@ public final class PushReceiver {
         }
         holders.doubtIfLacking(peer, topic);
         if (sync != null && sources.onPush(sync, topic, push.delta())) {
-            pushScheduler.onSecondSource(peer, topic);
+            pushScheduler.strategyOf(topic).onSecondSource(peer);
         }
         List<Run> duplicates = runs.applyPush(topic, push, peer, sync != null);
         boolean hasHopCount = push.hops() > 0;
@@ -101,7 +101,7 @@ public final class PushReceiver {
         if (topic != null && prune.closed()) {
             holders.set(peer, topic, /* isOpen= */ false);
         } else if (topic != null && sync != null) {
-            pushScheduler.onPrune(peer, topic);
+            pushScheduler.strategyOf(topic).onPrune(peer);
         }
     }
 }
