@@ -1,7 +1,6 @@
 package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import reactor.core.publisher.Mono;
 final class Upload {
 
     private final Loop loop;
-    private final GossipCore core;
     private final Supplier<PieceReader> open;
 
     /** Null before the first piece. */
@@ -22,16 +20,15 @@ final class Upload {
 
     private boolean isClosed;
 
-    private Upload(Loop loop, GossipCore core, Supplier<PieceReader> open) {
+    private Upload(Loop loop, Supplier<PieceReader> open) {
         this.loop = loop;
-        this.core = core;
         this.open = open;
     }
 
     /** Emits the pieces of a reader, which is opened and closed within the loop, however the stream ends. */
-    static Flux<Message.Piece> pieces(Loop loop, GossipCore core, Supplier<PieceReader> open) {
+    static Flux<Message.Piece> pieces(Loop loop, Supplier<PieceReader> open) {
         return Flux.using(
-                () -> new Upload(loop, core, open),
+                () -> new Upload(loop, open),
                 upload -> upload.nextPiece().repeat().takeUntil(Message.Piece::last),
                 upload -> loop.background().run(upload::close));
     }
@@ -51,7 +48,7 @@ final class Upload {
         if (isClosed || reader == null) {
             return true;
         }
-        return core.computeSlice(reader);
+        return reader.computeSlice();
     }
 
     private Optional<Message.Piece> read() {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Digests come first since they are cheap however much is missing. Keys have to be compared since a covered write
  * may have been superseded by one that has not arrived.
  */
-abstract class CatchUp implements PeerState.Listener {
+abstract class CatchUp {
 
     /**
      * Time after which a peer is asked again: its answer may be lost, or list histories that have been retired since.
@@ -100,8 +100,8 @@ abstract class CatchUp implements PeerState.Listener {
     /** Returns whether entries are arriving, so that another digest would only take a share of the line. */
     abstract boolean isAdvancingAnyway(PeerState state);
 
-    @Override
-    public void onPeerState(NodeId id, PeerState state) {
+    /** Receives the state of a peer's topic. */
+    void onPeerState(NodeId id, PeerState state) {
         Peer peer = peers.computeIfAbsent(id, absent -> new Peer());
         if (isConclusive(state)
                 && peer.phase != Phase.DONE
@@ -120,8 +120,8 @@ abstract class CatchUp implements PeerState.Listener {
         }
     }
 
-    @Override
-    public final void onHoldersChanged() {
+    /** Called when this node has learned whether a member holds the topic. */
+    final void onHoldersChanged() {
         progressMillis = wait.now();
         wait.wake.run();
     }

@@ -161,8 +161,7 @@ final class Collector {
         boolean hasPurgedRecently = purgedMillis > context.wallMillis() - MIN_PURGED_AGE_MILLIS;
         Map<NodeId, Receipt> all = new HashMap<>(hasPurgedRecently ? Map.of() : receipts);
         all.put(context.self(), Receipt.HELD);
-        KeyFindings replica = new KeyFindings(
-                KeyComparison.encodeReplicaId(topic.open.confirmableState()), Bytes.EMPTY, 0, List.of());
+        KeyFindings replica = new KeyFindings(KeyComparison.encodeReplicaId(topic.open), Bytes.EMPTY, 0, List.of());
         MemberReceipts bits =
                 MemberReceipts.of(quorumMembers.present().hash(), membersAndSelf(quorumMembers, context), all);
         router.answer(

@@ -11,7 +11,6 @@ import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.ConfirmableState;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -54,14 +53,14 @@ final class KeyComparison {
     private KeyComparison() {}
 
     /** Returns the checksum for a message. While dropped values are due, it equals that of no other node. */
-    static long encodeChecksum(ConfirmableState state) {
-        return state.checksum() + saltOfDropped(state);
+    static long encodeChecksum(OpenTopic topic) {
+        return topic.replica().fingerprint().state() + saltOfDropped(topic);
     }
 
     /** Returns the id for a message. A peer discards earlier confirmations when the id changes. */
-    static long encodeReplicaId(ConfirmableState state) {
-        long id = state.writer().generation();
-        for (NodeId owner : state.dueOwners()) {
+    static long encodeReplicaId(OpenTopic topic) {
+        long id = topic.writer().generation();
+        for (NodeId owner : topic.droppedValues().dueOwners()) {
             id += termOf(owner);
         }
         return id;
@@ -75,8 +74,10 @@ final class KeyComparison {
         return 1 + (int) (Hashing.hash(owner) & 0xFFFF);
     }
 
-    private static long saltOfDropped(ConfirmableState state) {
-        return state.dueOwners().isEmpty() ? 0 : Hashing.hash(state.writer().life());
+    private static long saltOfDropped(OpenTopic topic) {
+        return topic.droppedValues().dueOwners().isEmpty()
+                ? 0
+                : Hashing.hash(topic.writer().life());
     }
 
     /** Returns the checksums of the page that begins at {@code from}. Its last range begins before {@code maxEnd}. */
@@ -87,10 +88,7 @@ final class KeyComparison {
         KeyRanges layout = new KeyRanges(0, from, width, Collections.nCopies(rangeCount, 0L));
         long[] sums = checksums(topic, layout, replica.heldWrites().lastWritesBetween(from, layout.end()));
         return new KeyRanges(
-                encodeChecksum(topic.confirmableState()),
-                from,
-                width,
-                LongStream.of(sums).boxed().toList());
+                encodeChecksum(topic), from, width, LongStream.of(sums).boxed().toList());
     }
 
     /**
@@ -100,8 +98,8 @@ final class KeyComparison {
      */
     static KeyFindings compare(OpenTopic topic, KeyRanges theirs, int maxBytes) {
         Replica replica = topic.replica();
-        long replicaId = encodeReplicaId(topic.confirmableState());
-        if (encodeChecksum(topic.confirmableState()) == theirs.state()) {
+        long replicaId = encodeReplicaId(topic);
+        if (encodeChecksum(topic) == theirs.state()) {
             return new KeyFindings(replicaId, Bytes.EMPTY, KeyRanges.POSITIONS, List.of());
         }
         long end = Math.min(theirs.end(), theirs.from() + widthFor(2 * KEYS_PER_PAGE, replica));
@@ -182,7 +180,7 @@ final class KeyComparison {
      * Returns, for each range, the sum of the hashes of the versions in it. A dropped value makes it match no other.
      */
     private static long[] checksums(OpenTopic topic, KeyRanges ranges, List<HashedWrite> writes) {
-        long saltOfDropped = saltOfDropped(topic.confirmableState());
+        long saltOfDropped = saltOfDropped(topic);
         long[] sums = new long[ranges.sums().size()];
         Map<NodeId, Long> originHashes = new HashMap<>();
         for (HashedWrite write : writes) {

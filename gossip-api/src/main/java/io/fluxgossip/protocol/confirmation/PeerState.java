@@ -2,7 +2,6 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Fingerprint;
-import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
@@ -101,13 +100,5 @@ record PeerState(
         return digest == null
                 || replica.expectedPeerState().expectedSum(digest).stream()
                         .anyMatch(sum -> StateSum.of(sum).equals(stateSum));
-    }
-
-    /** Receives the state of a peer's topic. */
-    interface Listener {
-        void onPeerState(NodeId peer, PeerState state);
-
-        /** Called when this node has learned whether a member holds the topic. */
-        void onHoldersChanged();
     }
 }

@@ -292,10 +292,7 @@ final class ReceiptResponder {
                 missing.set(i, !topic.holds(write) || !isKeyDurable(topic, write));
             }
             return new KeyFindings(
-                    KeyComparison.encodeReplicaId(topic.confirmableState()),
-                    Bytes.wrap(missing.toByteArray()),
-                    0,
-                    List.of());
+                    KeyComparison.encodeReplicaId(topic), Bytes.wrap(missing.toByteArray()), 0, List.of());
         }
     }
 }

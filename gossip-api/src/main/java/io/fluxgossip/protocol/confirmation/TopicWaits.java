@@ -19,7 +19,7 @@ final class TopicWaits {
     final OpenTopic open;
 
     /** Are passed the states of peers that exchanges show. */
-    final Set<PeerState.Listener> listeners = new LinkedHashSet<>();
+    final Set<CatchUp> listeners = new LinkedHashSet<>();
 
     /** Are passed the answers to the exchanges of this node. */
     final Set<DigestPoll> digestPolls = new LinkedHashSet<>();

@@ -13,6 +13,14 @@ public interface PieceReader {
      */
     Message.Piece next(long nowMillis);
 
+    /**
+     * Does at most one slice of the work for the next piece, and returns whether none is left. {@link #next} does all
+     * that is left at once.
+     */
+    default boolean computeSlice() {
+        return true;
+    }
+
     /** Releases what the reader holds, when the stream has ended in any way. Further calls do nothing. */
     default void close() {}
 }

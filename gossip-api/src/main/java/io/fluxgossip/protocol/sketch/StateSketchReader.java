@@ -5,7 +5,6 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sending side of a comparison of states: streams a {@link Sketch} of the versions of the last write to each key. A
@@ -30,9 +29,7 @@ public final class StateSketchReader implements PieceReader {
     private static final int MAX_PIECE_SYMBOLS = 2_000;
 
     private final String topic;
-
-    /** Null if the topic is not open on this node. */
-    private final @Nullable StateSketch sketch;
+    private final StateSketch sketch;
 
     /** Creates the sketch of a replica, as it was at the timestamp that the request names. */
     public StateSketchReader(Message.StateSketchRequest request, Replica replica) {
@@ -40,35 +37,19 @@ public final class StateSketchReader implements PieceReader {
         sketch = new StateSketch(request.key(), replica, request.upTo());
     }
 
-    private StateSketchReader(String topic) {
-        this.topic = topic;
-        sketch = null;
-    }
-
-    /** Returns a reader that ends at once without symbols, for a topic that is not open on this node. */
-    public static StateSketchReader empty(Message.StateSketchRequest request) {
-        return new StateSketchReader(request.topic());
-    }
-
-    /**
-     * Does at most one slice of the work for the next piece, and returns whether none is left. {@link #next} does all
-     * that is left at once.
-     */
+    @Override
     public boolean computeSlice() {
-        return sketch == null || sketch.computeSlice(nextPieceSize(sketch));
+        return sketch.computeSlice(nextPieceSize());
     }
 
     @Override
     public Message.StateSymbols next(long nowMillis) {
-        if (sketch == null) {
-            return new Message.StateSymbols(topic, 0, List.of(), true);
-        }
         int sent = sketch.symbolCount();
-        List<CodedSymbol> symbols = sketch.next(nextPieceSize(sketch));
+        List<CodedSymbol> symbols = sketch.next(nextPieceSize());
         return new Message.StateSymbols(topic, sent, symbols, sketch.symbolCount() >= sketch.maxSymbols());
     }
 
-    private static int nextPieceSize(StateSketch sketch) {
+    private int nextPieceSize() {
         int sent = sketch.symbolCount();
         int pieceSize =
                 sent < MIN_PIECE_SYMBOLS ? Math.max(1, sent) : Math.max(MIN_PIECE_SYMBOLS, sent / GROWTH_DIVISOR);
@@ -77,8 +58,6 @@ public final class StateSketchReader implements PieceReader {
 
     @Override
     public void close() {
-        if (sketch != null) {
-            sketch.close();
-        }
+        sketch.close();
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * grow, shrink or split a page, the table replaces it as a whole, so a reader of the old page still finds everything
  * that was there when it began.
  */
-final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> {
+final class EntryPage implements EntryTree, Iterable<Entry> {
 
     private static final int MIN_SLOTS = 4;
     private static final int MAX_SLOTS = 1_024;
@@ -113,8 +113,8 @@ final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> 
         return new EntryPage(depth + 1, epoch, new @Nullable Entry[slotCountFor(size / 2)]);
     }
 
-    @Override
-    public int depth() {
+    /** Returns the number of leading bits that all hashes of this page have in common. */
+    int depth() {
         return depth;
     }
 
@@ -205,7 +205,7 @@ final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> 
         return iteratorWithout(NO_SLOTS);
     }
 
-    static Iterator<Entry> entriesOf(PageDirectory<EntryPage> pages) {
+    static Iterator<Entry> entriesOf(PageDirectory pages) {
         return StreamSupport.stream(pages.spliterator(), false)
                 .flatMap(page -> StreamSupport.stream(page.spliterator(), false))
                 .iterator();

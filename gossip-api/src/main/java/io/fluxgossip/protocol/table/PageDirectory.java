@@ -19,10 +19,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  *
  * <p>One thread at a time writes, and other threads read without locking. Pages are never merged; an empty one costs a
  * few bytes.
- *
- * @param <P> the type of a page
  */
-public final class PageDirectory<P extends PageDirectory.Page> implements Iterable<P> {
+final class PageDirectory implements Iterable<EntryPage> {
 
     /** Number of different hashes. */
     private static final long HASH_COUNT = 1L << Integer.SIZE;
@@ -33,25 +31,12 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
      */
     private static final int MIN_ITEMS_PER_SLOT = 32;
 
-    /** A container for all items whose hashes begin with the same bits. */
-    public interface Page {
-
-        /** Returns the number of leading bits that all hashes of this page have in common. */
-        int depth();
-    }
-
     /** The pages, indexed by the first bits of a hash. The length is a power of two. */
-    private volatile AtomicReferenceArray<P> slots;
+    private volatile AtomicReferenceArray<EntryPage> slots;
 
-    private PageDirectory(AtomicReferenceArray<P> slots) {
-        this.slots = slots;
-    }
-
-    /** Returns a directory with one page of depth 0, which is responsible for all hashes. */
-    public static <P extends Page> PageDirectory<P> of(P firstPage) {
-        AtomicReferenceArray<P> slots = new AtomicReferenceArray<>(1);
-        slots.set(0, firstPage);
-        return new PageDirectory<>(slots);
+    /** Creates a directory with one page of depth 0, which is responsible for all hashes. */
+    PageDirectory() {
+        slots = new AtomicReferenceArray<>(new EntryPage[] {EntryPage.empty()});
     }
 
     /** Returns the first bits of a hash, as an index into a directory of this length. */
@@ -60,13 +45,13 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
     }
 
     /** Returns the page that is responsible for a hash. */
-    public P get(int hash) {
-        AtomicReferenceArray<P> current = slots;
+    EntryPage get(int hash) {
+        AtomicReferenceArray<EntryPage> current = slots;
         return current.getAcquire(slotOf(hash, current.length()));
     }
 
     /** Makes a page responsible for all hashes that share their first {@code page.depth()} bits with this one. */
-    public void put(int hash, P page) {
+    void put(int hash, EntryPage page) {
         int slotCount = slots.length() >>> page.depth();
         int first = slotOf(hash, slots.length()) & -slotCount;
         for (int slot = first; slot < first + slotCount; slot++) {
@@ -77,7 +62,7 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
     /**
      * Returns whether a page may be split: the directory is long enough, or the table has enough items to double it.
      */
-    public boolean canSplit(P page, int totalItems) {
+    boolean canSplit(EntryPage page, int totalItems) {
         int neededSlots = 2 << page.depth();
         return neededSlots <= slots.length() || neededSlots <= totalItems / MIN_ITEMS_PER_SLOT;
     }
@@ -88,7 +73,7 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
      * @param zeroHalf the page for the hashes that have a 0 after the common bits of the old page
      * @param oneHalf the page for the hashes that have a 1 there
      */
-    public void split(int hash, P zeroHalf, P oneHalf) {
+    void split(int hash, EntryPage zeroHalf, EntryPage oneHalf) {
         int splitBit = Integer.MIN_VALUE >>> (zeroHalf.depth() - 1);
         if (slots.length() < 1 << zeroHalf.depth()) {
             slots = copySlots(2 * slots.length());
@@ -98,8 +83,8 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
     }
 
     /** Copies the slots into an array of the same or a multiple length, repeating each slot to fill it. */
-    private AtomicReferenceArray<P> copySlots(int length) {
-        AtomicReferenceArray<P> copy = new AtomicReferenceArray<>(length);
+    private AtomicReferenceArray<EntryPage> copySlots(int length) {
+        AtomicReferenceArray<EntryPage> copy = new AtomicReferenceArray<>(length);
         for (int slot = 0; slot < length; slot++) {
             copy.setPlain(slot, slots.getPlain(slot / (length / slots.length())));
         }
@@ -111,7 +96,7 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
      * so the iterator returns both halves of a page that was split before then.
      */
     @Override
-    public Iterator<P> iterator() {
+    public Iterator<EntryPage> iterator() {
         return new Iterator<>() {
             private long nextHash;
 
@@ -121,11 +106,11 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
             }
 
             @Override
-            public P next() {
+            public EntryPage next() {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                P page = get((int) nextHash);
+                EntryPage page = get((int) nextHash);
                 nextHash += HASH_COUNT >>> page.depth();
                 return page;
             }

@@ -31,11 +31,11 @@ public final class TableSnapshot implements StoreSnapshot<Bytes, Entry>, Iterabl
         this.root = root;
     }
 
-    static TableSnapshot of(PageDirectory<EntryPage> pages) {
+    static TableSnapshot of(PageDirectory pages) {
         return new TableSnapshot(treeOf(pages, 0, 0));
     }
 
-    private static EntryTree treeOf(PageDirectory<EntryPage> pages, int firstHash, int depth) {
+    private static EntryTree treeOf(PageDirectory pages, int firstHash, int depth) {
         EntryPage page = pages.get(firstHash);
         if (page.depth() == depth) {
             return page;

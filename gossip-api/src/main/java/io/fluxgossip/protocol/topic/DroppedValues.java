@@ -64,7 +64,7 @@ public final class DroppedValues {
     }
 
     /** Returns the present owners whose values may be missing. */
-    List<NodeId> dueOwners() {
+    public List<NodeId> dueOwners() {
         return isFetching ? due().map(History::origin).toList() : List.of();
     }
 
