@@ -107,7 +107,11 @@ record TopicFactory(
                 spec.name(),
                 feed -> meters.register(spec.name(), feed));
         KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
-        MergedTopic merged = MergingTopicFactory.createMergedState(spec, replica, loop, settings, members, foreign);
+        MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, settings, members, foreign);
+        // A replica that is still being read has cells that later records delete.
+        if (merged != null && content != null && content.isLoaded()) {
+            merged.load(replica);
+        }
         return merged != null
                 ? new CellTopic<>(parts, services, merged)
                 : new ValueTopic<>(parts, services, members, new OwnershipGuard(loop.id(), spec.name()));

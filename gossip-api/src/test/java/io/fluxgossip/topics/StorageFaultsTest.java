@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
+import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
+import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.ForwardingJournal;
@@ -362,6 +364,27 @@ class StorageFaultsTest {
         }
 
         assertThat(seen).containsExactlyInAnyOrder(Set.of(), Set.of("kept"));
+    }
+
+    @Test
+    void readersSeeNoRemovedElementOfASetWhoseRecordsArePartlyRead() {
+        MergingSpec<SetTopic<String, String>> spec =
+                TopicSpec.set("groups", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite());
+        SetTopic<String, String> written = cluster.node("n1").topic(spec);
+        cluster.await(written.add("admins", "revoked"));
+        cluster.await(written.add("admins", "kept"));
+        cluster.await(written.remove("admins", "revoked"));
+        crashAndRestart(node -> node);
+        cluster.advance(Duration.ofMinutes(6));
+        readings = records -> records.collectList()
+                .flatMapMany(all -> Flux.fromIterable(all.subList(0, all.size() - 1))
+                        .concatWith(Mono.just(all.getLast()).delayElement(Duration.ofSeconds(1), cluster.scheduler())));
+
+        SetTopic<String, String> groups = cluster.node("n1").topic(spec);
+
+        assertThat(groups.elements("admins")).isEmpty();
+        cluster.await(groups.ready());
+        assertThat(groups.elements("admins")).containsOnly("kept");
     }
 
     @Test

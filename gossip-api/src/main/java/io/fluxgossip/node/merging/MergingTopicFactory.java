@@ -19,7 +19,6 @@ import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.CellTopic;
 import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.merge.MergedTopic;
-import io.fluxgossip.protocol.store.Replica;
 import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -35,16 +34,10 @@ public final class MergingTopicFactory {
     private MergingTopicFactory() {}
 
     /**
-     * Creates the merged state of a topic that is about to be opened, and fills it with the entries that the replica
-     * has from the journal. Returns null if the spec is not that of a merging topic.
+     * Creates the empty merged state of a topic that is about to be opened; null if it is no merging topic.
      */
     public static @Nullable MergedTopic createMergedState(
-            TopicSpec<?, ?> spec,
-            Replica replica,
-            Loop loop,
-            NodeSettings settings,
-            Members members,
-            ForeignEntries foreign) {
+            TopicSpec<?, ?> spec, Loop loop, NodeSettings settings, Members members, ForeignEntries foreign) {
         MergeSettings merging = Access.parts(spec, SpecParts.class).merging();
         if (merging == null) {
             return null;
@@ -54,7 +47,7 @@ public final class MergingTopicFactory {
         RefusalLog log = new RefusalLog(loop::now);
         ThrottledLog warnings =
                 new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), line));
-        MergedTopic merged = new MergedTopic(
+        return new MergedTopic(
                 merging,
                 spec.config(),
                 new MemberPresence(members, loop.id(), mayWrite),
@@ -66,8 +59,6 @@ public final class MergingTopicFactory {
                 () -> warnings.write("counters of topic '" + spec.name()
                         + "' may have lost additions: this node was cut off for longer than twice tombstoneTtl,"
                         + " and for 30 days or while more than 64 writers of a counter departed"));
-        merged.load(replica);
-        return merged;
     }
 
     /**
