@@ -55,7 +55,7 @@ public final class PropagationTimers {
         assert loop.isWithin();
         boolean isLocalWrite = entry.origin().life().equals(loop.id());
         if (!isLocalWrite) {
-            arrivalTimer.record(Math.max(0, loop.now() - entry.writtenMillis()), TimeUnit.MILLISECONDS);
+            arrivalTimer.record(Math.max(0, loop.clockMillis() - entry.writtenMillis()), TimeUnit.MILLISECONDS);
         } else if (loop.now() - lastSampleMillis >= SAMPLE_INTERVAL_MILLIS) {
             lastSampleMillis = loop.now();
             receipts.whenHeldBy(entry.version(), Ack.all(), SAMPLE_TIMEOUT)
