@@ -22,15 +22,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * Encodes and decodes a {@link DigestRequest} in protobuf: the part of an exchange that states what the initiating node
  * holds of one topic. A request has the name of the topic and exactly one <i>form</i> (a protobuf {@code oneof}), such
  * as a fingerprint, a full digest or a Bloom filter; {@link DigestRequest} describes each.
  *
- * <p>Fields may arrive in any order, so the topic may follow the form. A form is therefore first decoded to a function
- * that creates the request from the name of the topic.
+ * <p>Fields may arrive in any order, so the topic may follow the form. The form is therefore decoded last.
  */
 final class DigestRequestFormat {
 
@@ -121,7 +119,7 @@ final class DigestRequestFormat {
         out.nested(CHANGES_FINGERPRINT, changed.now(), FingerprintFormat::write);
     }
 
-    private static Function<String, DigestRequest> readChanged(FieldReader in) {
+    private static Changed readChanged(String topic, FieldReader in) {
         long base = 0;
         NavigableMap<NodeId, Long> changes = new TreeMap<>();
         Fingerprint fingerprint = Fingerprint.EMPTY;
@@ -133,10 +131,7 @@ final class DigestRequestFormat {
                 default -> in.skip(tag);
             }
         }
-        long finalBase = base;
-        Digest digest = DigestFormat.toDigest(changes);
-        Fingerprint finalFingerprint = fingerprint;
-        return topic -> new Changed(topic, finalBase, digest, finalFingerprint);
+        return new Changed(topic, base, DigestFormat.toDigest(changes), fingerprint);
     }
 
     private static void writeFilter(Filter filter, FieldWriter out) {
@@ -146,7 +141,7 @@ final class DigestRequestFormat {
                 .nested(FILTER_FINGERPRINT, filter.now(), FingerprintFormat::write);
     }
 
-    private static Function<String, DigestRequest> readFilter(FieldReader in) {
+    private static Filter readFilter(String topic, FieldReader in) {
         long salt = 0;
         int hashes = 0;
         Bytes bits = Bytes.EMPTY;
@@ -160,9 +155,7 @@ final class DigestRequestFormat {
                 default -> in.skip(tag);
             }
         }
-        // The constructor validates the fields; the topic is added later.
-        Filter filter = new Filter("", salt, hashes, bits, fingerprint);
-        return topic -> new Filter(topic, filter.salt(), filter.hashes(), filter.bits(), filter.now());
+        return new Filter(topic, salt, hashes, bits, fingerprint);
     }
 
     private static void writeHashed(Hashed hashed, FieldWriter out) {
@@ -172,14 +165,6 @@ final class DigestRequestFormat {
     /** Writes a listing request, which has the layout of a hashed digest without watermarks. */
     private static void writeListing(DigestRequest.Listing listing, FieldWriter out) {
         HashedDigestFormat.write(listing.key(), Collections.emptyNavigableMap(), out);
-    }
-
-    private static Function<String, Hashed> readHashed(FieldReader in) {
-        return HashedDigestFormat.read(in, Hashed::new);
-    }
-
-    private static Function<String, DigestRequest.Listing> readListing(FieldReader in) {
-        return HashedDigestFormat.read(in, (topic, key, noWatermarks) -> new DigestRequest.Listing(topic, key));
     }
 
     private static void writeWrites(DigestRequest.Writes writes, FieldWriter out) {
@@ -193,7 +178,7 @@ final class DigestRequestFormat {
         return packed.bytes();
     }
 
-    private static Function<String, DigestRequest> readWrites(FieldReader in) {
+    private static DigestRequest.Writes readWrites(String topic, FieldReader in) {
         SketchKey key = null;
         List<HashedVersion> wanted = List.of();
         List<HashedVersion> offered = List.of();
@@ -205,9 +190,7 @@ final class DigestRequestFormat {
                 default -> in.skip(tag);
             }
         }
-        DigestRequest.Writes writes =
-                new DigestRequest.Writes("", in.required("key of a sketch", key), wanted, offered);
-        return topic -> new DigestRequest.Writes(topic, writes.key(), writes.wanted(), writes.offered());
+        return new DigestRequest.Writes(topic, in.required("key of a sketch", key), wanted, offered);
     }
 
     private static List<HashedVersion> readVersions(FieldReader in) {
@@ -221,7 +204,7 @@ final class DigestRequestFormat {
 
     static DigestRequest read(FieldReader in) {
         String topic = null;
-        Function<String, DigestRequest> form = null;
+        FieldReader.Form form = null;
         long state = 0;
         boolean outright = false;
         AgreementView holders = AgreementView.NONE;
@@ -229,35 +212,33 @@ final class DigestRequestFormat {
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
-                case COMPARE -> form = in.oneOf(form, FingerprintFormat::read, Compare::new);
-                case FULL -> form = in.oneOf(form, DigestFormat::read, (name, digest) -> new Full(name, digest, 0));
+                case COMPARE, FULL, FRAGMENT, GRAFT, CHANGED, FILTER, HASHED, LISTING, WRITES ->
+                    form = in.skipForm(tag, form);
                 case STATE -> state = in.hash();
                 case HOLDERS -> holders = in.nested(AgreementViewFormat::read);
-                case FRAGMENT -> form = in.oneOf(form, DigestFormat::read, Fragment::new);
-                case CHANGED ->
-                    form = in.oneOf(form, DigestRequestFormat::readChanged, (name, changed) -> changed.apply(name));
-                case FILTER ->
-                    form = in.oneOf(form, DigestRequestFormat::readFilter, (name, filter) -> filter.apply(name));
-                case HASHED ->
-                    form = in.oneOf(form, DigestRequestFormat::readHashed, (name, hashed) -> hashed.apply(name));
-                case LISTING ->
-                    form = in.oneOf(form, DigestRequestFormat::readListing, (name, listing) -> listing.apply(name));
-                case WRITES ->
-                    form = in.oneOf(form, DigestRequestFormat::readWrites, (name, writes) -> writes.apply(name));
                 case PROOF -> proof = in.nested(DigestRequestFormat::readProof);
                 case OUTRIGHT -> outright = in.flag();
-                case GRAFT -> form = in.oneOf(form, DigestFormat::read, Graft::new);
                 default -> in.skip(tag);
             }
         }
-        DigestRequest request = in.required("form of digest request", form).apply(in.required("topic", topic));
-        // Add the fields that are outside the oneof to the form that they belong to.
-        if (request instanceof Fragment && proof != null) {
-            return new DigestRequest.Proof(request.topic(), proof.ranges(), proof.wantsRetired());
-        }
-        if (request instanceof Compare compare) {
-            return new Compare(compare.topic(), compare.fingerprint(), outright, holders);
-        }
-        return request instanceof Full full ? new Full(full.topic(), full.digest(), state) : request;
+        FieldReader.Form found = in.required("form of digest request", form);
+        String name = in.required("topic", topic);
+        int outerLimit = in.enterForm(found);
+        DigestRequest request = switch (found.tag()) {
+            case COMPARE -> new Compare(name, FingerprintFormat.read(in), outright, holders);
+            case FULL -> new Full(name, DigestFormat.read(in), state);
+            case FRAGMENT -> new Fragment(name, DigestFormat.read(in));
+            case GRAFT -> new Graft(name, DigestFormat.read(in));
+            case CHANGED -> readChanged(name, in);
+            case FILTER -> readFilter(name, in);
+            case HASHED -> HashedDigestFormat.read(in, (key, held) -> new Hashed(name, key, held));
+            case LISTING -> HashedDigestFormat.read(in, (key, _) -> new DigestRequest.Listing(name, key));
+            case WRITES -> readWrites(name, in);
+            default -> throw new IllegalStateException("no reader for " + found);
+        };
+        in.leaveForm(outerLimit);
+        return request instanceof Fragment && proof != null
+                ? new DigestRequest.Proof(name, proof.ranges(), proof.wantsRetired())
+                : request;
     }
 }

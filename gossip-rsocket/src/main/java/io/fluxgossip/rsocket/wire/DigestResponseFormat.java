@@ -16,7 +16,6 @@ import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * topic. A response has the name of the topic and exactly one <i>form</i> (a protobuf {@code oneof}), such as the
  * answering node's digest or the entries that the peer lacks; {@link DigestResponse} describes each.
  *
- * <p>Fields may arrive in any order, so the topic may follow the form. A form is therefore first decoded to a function
- * that creates the response from the name of the topic.
+ * <p>Fields may arrive in any order, so the topic may follow the form. The form is therefore decoded last.
  */
 final class DigestResponseFormat {
 
@@ -110,55 +108,40 @@ final class DigestResponseFormat {
 
     static DigestResponse read(FieldReader in) {
         String topic = null;
-        Function<String, DigestResponse> form = null;
-        long state = 0;
+        FieldReader.Form form = null;
+        int state = 0;
         Occupancy occupancy = null;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
-                case DIFFERS ->
-                    form = in.oneOf(form, DigestFormat::read, (name, digest) -> new Differs(name, digest, 0));
-                case DIVERGED ->
-                    form = in.oneOf(form, DigestResponseFormat::readEmpty, (name, empty) -> new Diverged(name, 0));
-                case EQUAL ->
-                    form = in.oneOf(form, DigestResponseFormat::readEqual, (name, equal) -> equal.apply(name));
-                case FORGOT ->
-                    form = in.oneOf(form, DigestResponseFormat::readEmpty, (name, empty) -> new Forgot(name));
-                case FOUND ->
-                    form = in.oneOf(form, DigestResponseFormat::readFound, (name, found) -> found.apply(name));
-                case SKETCHED ->
-                    form = in.oneOf(form, SketchFormat::readOffer, (name, sketched) -> sketched.apply(name));
-                case LISTED ->
-                    form = in.oneOf(form, DigestResponseFormat::readListed, (name, listed) -> listed.apply(name));
-                case LACKING -> form = in.oneOf(form, LackingFormat::read, (name, content) -> content.withTopic(name));
-                case PROOF ->
-                    form = in.oneOf(form, DigestResponseFormat::readProof, (name, proof) -> proof.apply(name));
-                case STATE_CHECKSUM -> state = in.number("state");
+                case DIFFERS, DIVERGED, LACKING, EQUAL, FORGOT, FOUND, SKETCHED, LISTED, PROOF ->
+                    form = in.skipForm(tag, form);
+                case STATE_CHECKSUM -> state = (int) in.number("state");
                 case OCCUPANCY -> occupancy = in.nested(DigestResponseFormat::readOccupancy);
                 default -> in.skip(tag);
             }
         }
-        DigestResponse response = in.required("form of digest response", form).apply(in.required("topic", topic));
-        return withState(response, (int) state, occupancy);
+        FieldReader.Form found = in.required("form of digest response", form);
+        int outerLimit = in.enterForm(found);
+        DigestResponse response = readForm(found, in.required("topic", topic), state, occupancy, in);
+        in.leaveForm(outerLimit);
+        return response;
     }
 
-    /** Returns the response with the fields outside the {@code oneof}, if its form has them. */
-    private static DigestResponse withState(DigestResponse response, int state, @Nullable Occupancy occupancy) {
-        if (state == 0 && occupancy == null) {
-            return response;
-        }
-        if (response instanceof Differs differs) {
-            return new Differs(differs.topic(), differs.digest(), state, occupancy);
-        }
-        if (response instanceof Diverged diverged) {
-            return new Diverged(diverged.topic(), state, occupancy);
-        }
-        if (response instanceof Sketched sketched) {
-            return new Sketched(sketched.topic(), sketched.key(), sketched.origins(), sketched.symbols(), state);
-        }
-        return response instanceof Listed listed
-                ? new Listed(listed.topic(), listed.key(), listed.held(), state)
-                : response;
+    private static DigestResponse readForm(
+            FieldReader.Form form, String topic, int state, @Nullable Occupancy occupancy, FieldReader in) {
+        return switch (form.tag()) {
+            case DIFFERS -> new Differs(topic, DigestFormat.read(in), state, occupancy);
+            case DIVERGED -> readEmpty(new Diverged(topic, state, occupancy), in);
+            case LACKING -> LackingFormat.read(topic, in);
+            case EQUAL -> readEqual(topic, in);
+            case FORGOT -> readEmpty(new Forgot(topic), in);
+            case FOUND -> readFound(topic, in);
+            case SKETCHED -> SketchFormat.readOffer(topic, state, in);
+            case LISTED -> HashedDigestFormat.read(in, (key, held) -> new Listed(topic, key, held, state));
+            case PROOF -> readProof(topic, in);
+            default -> throw new IllegalStateException("no reader for " + form);
+        };
     }
 
     private static void writeOccupancy(Occupancy occupancy, FieldWriter out) {
@@ -186,16 +169,12 @@ final class DigestResponseFormat {
         HashedDigestFormat.write(listed.key(), listed.held(), out);
     }
 
-    private static Function<String, Listed> readListed(FieldReader in) {
-        return HashedDigestFormat.read(in, (topic, key, held) -> new Listed(topic, key, held, 0));
-    }
-
     private static void writeFound(Found found, FieldWriter out) {
         RunFormat.writeAll(FOUND_RUNS, found.delta(), out);
         out.flag(FOUND_MORE, found.more());
     }
 
-    private static Function<String, Found> readFound(FieldReader in) {
+    private static Found readFound(String topic, FieldReader in) {
         List<Run> runs = new ArrayList<>();
         boolean more = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
@@ -205,24 +184,22 @@ final class DigestResponseFormat {
                 default -> in.skip(tag);
             }
         }
-        Delta delta = new Delta(runs);
-        boolean finalMore = more;
-        return topic -> new Found(topic, delta, finalMore);
+        return new Found(topic, new Delta(runs), more);
     }
 
-    /** Skips the content of a form that has no fields. The result is unused. */
-    private static FieldReader readEmpty(FieldReader in) {
+    /** Skips the content of a form that has no fields, and returns its response. */
+    private static DigestResponse readEmpty(DigestResponse response, FieldReader in) {
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             in.skip(tag);
         }
-        return in;
+        return response;
     }
 
     private static void writeEqual(Equal equal, FieldWriter out) {
         AgreementViewFormat.write(EQUAL_HOLDERS, equal.holders(), out.fixed64(EQUAL_STATE, equal.state()));
     }
 
-    private static Function<String, Equal> readEqual(FieldReader in) {
+    private static Equal readEqual(String topic, FieldReader in) {
         long state = 0;
         AgreementView holders = AgreementView.NONE;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
@@ -232,9 +209,7 @@ final class DigestResponseFormat {
                 default -> in.skip(tag);
             }
         }
-        long finalState = state;
-        AgreementView finalHolders = holders;
-        return topic -> new Equal(topic, finalState, finalHolders);
+        return new Equal(topic, state, holders);
     }
 
     /** Older versions refuse a frame whose runs are not ordered by origin, so the order of retirement is apart. */
@@ -256,7 +231,7 @@ final class DigestResponseFormat {
                 .toList();
     }
 
-    private static Function<String, DigestResponse> readProof(FieldReader in) {
+    private static DigestResponse readProof(String topic, FieldReader in) {
         List<Run> unproven = new ArrayList<>();
         List<Run> retired = new ArrayList<>();
         List<Integer> places = new ArrayList<>();
@@ -277,6 +252,6 @@ final class DigestResponseFormat {
                 : indexesInOrderOf(places, Comparator.<Integer>naturalOrder()).stream()
                         .map(retired::get)
                         .toList();
-        return topic -> new DigestResponse.Proof(topic, new Delta(unproven), oldestFirst);
+        return new DigestResponse.Proof(topic, new Delta(unproven), oldestFirst);
     }
 }

@@ -3,7 +3,7 @@ package io.fluxgossip.rsocket.wire;
 import io.fluxgossip.protocol.message.SketchKey;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Encodes and decodes, in protobuf, a digest that identifies origins by a keyed hash instead of their name. It has the
@@ -20,11 +20,6 @@ final class HashedDigestFormat {
 
     private HashedDigestFormat() {}
 
-    /** Creates the request or response that contains the digest. */
-    interface Factory<T> {
-        T create(String topic, SketchKey key, NavigableMap<Long, Long> held);
-    }
-
     static void write(SketchKey key, NavigableMap<Long, Long> held, FieldWriter out) {
         SketchKeyFormat.write(KEY, key, out);
         PackedNumbers packed = new PackedNumbers(held.size() * HELD_BYTES);
@@ -32,8 +27,8 @@ final class HashedDigestFormat {
         out.bytes(HELD, packed.bytes());
     }
 
-    /** Reads the digest, and returns a function that creates the result once the name of the topic is known. */
-    static <T> Function<String, T> read(FieldReader in, Factory<T> factory) {
+    /** Reads the digest, and returns the request or response that the factory creates from it. */
+    static <T> T read(FieldReader in, BiFunction<SketchKey, NavigableMap<Long, Long>, T> factory) {
         SketchKey key = null;
         NavigableMap<Long, Long> held = new TreeMap<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
@@ -43,8 +38,7 @@ final class HashedDigestFormat {
                 default -> in.skip(tag);
             }
         }
-        SketchKey requiredKey = in.required("key of a sketch", key);
-        return topic -> factory.create(topic, requiredKey, held);
+        return factory.apply(in.required("key of a sketch", key), held);
     }
 
     private static void readWatermarksInto(NavigableMap<Long, Long> held, FieldReader in) {

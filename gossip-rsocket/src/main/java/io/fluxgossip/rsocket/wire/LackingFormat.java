@@ -1,6 +1,5 @@
 package io.fluxgossip.rsocket.wire;
 
-import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse.Lacking;
@@ -30,14 +29,7 @@ final class LackingFormat {
         DigestFormat.writeAll(WANTS, lacking.wants(), out);
     }
 
-    /** A decoded response without the name of its topic, which is a field of the enclosing message. */
-    record Content(Delta delta, boolean more, Digest wants) {
-        Lacking withTopic(String topic) {
-            return new Lacking(topic, delta, more, wants);
-        }
-    }
-
-    static Content read(FieldReader in) {
+    static Lacking read(String topic, FieldReader in) {
         List<Run> runs = new ArrayList<>();
         boolean more = false;
         NavigableMap<NodeId, Long> wants = new TreeMap<>();
@@ -49,6 +41,6 @@ final class LackingFormat {
                 default -> in.skip(tag);
             }
         }
-        return new Content(new Delta(runs), more, DigestFormat.toDigest(wants));
+        return new Lacking(topic, new Delta(runs), more, DigestFormat.toDigest(wants));
     }
 }

@@ -9,7 +9,6 @@ import io.fluxgossip.protocol.message.Message.Symbols;
 import io.fluxgossip.protocol.message.SketchKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Encodes and decodes the messages about sketches in protobuf. A <i>sketch</i> is an unbounded sequence of
@@ -53,8 +52,7 @@ final class SketchFormat {
         writeSymbols(OFFERED_SYMBOLS, sketched.symbols(), out);
     }
 
-    /** Reads an offer, and returns a function that creates the response once the name of the topic is known. */
-    static Function<String, Sketched> readOffer(FieldReader in) {
+    static Sketched readOffer(String topic, int state, FieldReader in) {
         SketchKey key = null;
         int origins = 0;
         List<CodedSymbol> symbols = List.of();
@@ -66,10 +64,7 @@ final class SketchFormat {
                 default -> in.skip(tag);
             }
         }
-        SketchKey requiredKey = in.required("key of a sketch", key);
-        int originCount = origins;
-        List<CodedSymbol> firstSymbols = symbols;
-        return topic -> new Sketched(topic, requiredKey, originCount, firstSymbols, 0);
+        return new Sketched(topic, in.required("key of a sketch", key), origins, symbols, state);
     }
 
     static void writeRequest(SketchRequest request, FieldWriter out) {
