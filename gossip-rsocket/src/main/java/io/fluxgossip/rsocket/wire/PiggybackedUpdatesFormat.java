@@ -47,23 +47,15 @@ final class PiggybackedUpdatesFormat {
             out.nested(NEWS, memberState, MemberStateFormat::write);
         }
         for (Beat beat : memberUpdates.beats()) {
-            out.nested(BEATS, beat, PiggybackedUpdatesFormat::writeBeat);
+            out.nested(BEATS, beat.member(), beat.count(), PiggybackedUpdatesFormat::writeMemberWithNumber);
         }
         for (Absence absence : memberUpdates.absences()) {
-            out.nested(ABSENCES, absence, PiggybackedUpdatesFormat::writeAbsence);
+            out.nested(ABSENCES, absence.member(), absence.millis(), PiggybackedUpdatesFormat::writeMemberWithNumber);
         }
     }
 
-    private static void writeBeat(Beat beat, FieldWriter out) {
-        out.text(NAME, beat.member().name())
-                .number(GENERATION, beat.member().generation())
-                .number(COUNT, beat.count());
-    }
-
-    private static void writeAbsence(Absence absence, FieldWriter out) {
-        out.text(NAME, absence.member().name())
-                .number(GENERATION, absence.member().generation())
-                .number(COUNT, absence.millis());
+    private static void writeMemberWithNumber(NodeId member, long number, FieldWriter out) {
+        out.text(NAME, member.name()).number(GENERATION, member.generation()).number(COUNT, number);
     }
 
     private static Absence readAbsence(FieldReader in) {
