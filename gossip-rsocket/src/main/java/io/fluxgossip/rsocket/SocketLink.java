@@ -89,33 +89,29 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
      *
      * @param outbound whether this node has opened the connection
      */
-    SocketLink(
-            RSocketSpec spec,
-            Transport.Host host,
-            ConnectionContext context,
-            TokenBucket rateLimit,
-            Connection socket,
-            boolean outbound) {
-        this.host = host;
+    SocketLink(ConnectionContext context, TokenBucket rateLimit, Connection socket, boolean outbound) {
+        RSocketSpec spec = context.spec();
+        MemoryBudget memory = context.memory();
+        this.host = context.host();
         this.socket = socket;
         this.outbound = outbound;
         LinkTraffic traffic = new LinkTraffic(host.traffic(), this);
-        this.codec = context.newCodec(socket, traffic);
-        this.helloHandshake = context.newHelloHandshake(codec, socket);
+        this.codec = new PayloadCodec(socket.channel().alloc(), traffic, context.origins(), spec.maxMessageBytes());
+        this.helloHandshake = new HelloHandshake(context, codec, socket);
         this.eventLoop = Schedulers.fromExecutor(socket.channel().eventLoop());
         this.writeReadiness = new WriteReadiness(socket, handshakeState::ready);
         this.backpressure = new Backpressure(socket.channel());
         this.rateLimit = rateLimit;
         this.requestLimiter = new RequestLimiter(spec, traffic::refused, this::expel);
-        this.frameFilter = context.newFrameFilter(this);
+        this.frameFilter = new FrameFilter(spec, memory, this);
         socket.addHandlerLast(FrameDecoder.of(socket.channel(), frameFilter::maxFrameBytes, this::onPartReceived))
                 .addHandlerLast(frameFilter)
                 .addHandlerLast(writeReadiness);
         this.framed = new FramedSocket(
-                socket, outbound, new KeepAlive(spec, socket, outbound, this::close), () -> context.onDataQueued(this));
+                socket, outbound, new KeepAlive(spec, socket, outbound, this::close), () -> memory.onDataQueued(this));
         this.refusals = new RefusalHandler(this, framed, host.traffic());
         this.responder = new Responder(this, codec, spec, traffic);
-        context.installTlsHandlers(socket, outbound, refusals::refuse);
+        context.encryption().installHandlers(socket, outbound, refusals::refuse);
     }
 
     // MemoryBudget.Holder
@@ -229,7 +225,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     private void onEstablished(Hello hello) {
         handshakeState.done(hello, this, host);
         newcomerSlot.dispose();
-        helloHandshake.watchForPacketLoss(this);
+        PacketLossDetector.watch(socket, this);
     }
 
     /**
