@@ -23,15 +23,16 @@ final class PayloadCodec {
 
     private final ByteBufAllocator allocator;
     private final Transport.Traffic traffic;
+    private final RefusalHandler refusals;
     private final Origins origins;
     private final int maxMessageBytes;
 
-    /** @param origins the node's cache of decoded names, keys and origins */
-    PayloadCodec(ByteBufAllocator allocator, Transport.Traffic traffic, Origins origins, int maxMessageBytes) {
+    PayloadCodec(ConnectionContext context, ByteBufAllocator allocator, RefusalHandler refusals) {
         this.allocator = allocator;
-        this.traffic = traffic;
-        this.origins = origins;
-        this.maxMessageBytes = maxMessageBytes;
+        this.traffic = context.host().traffic();
+        this.refusals = refusals;
+        this.origins = context.origins();
+        this.maxMessageBytes = context.spec().maxMessageBytes();
     }
 
     /**
@@ -45,7 +46,7 @@ final class PayloadCodec {
         if (size > maxMessageBytes) {
             written.release();
             TooLargeException tooLarge = new TooLargeException(size, maxMessageBytes);
-            traffic.refused(tooLarge.getMessage());
+            refusals.refuseMessage(tooLarge.getMessage());
             throw tooLarge;
         }
         traffic.sent(size);
@@ -81,7 +82,7 @@ final class PayloadCodec {
             traffic.received(bytes.readableBytes());
             return FrameReader.read(bytes, origins);
         } catch (MalformedFrameException malformed) {
-            traffic.refused(malformed.getMessage());
+            refusals.refuseMessage(malformed.getMessage());
             throw malformed;
         }
     }

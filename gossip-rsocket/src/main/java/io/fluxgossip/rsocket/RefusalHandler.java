@@ -7,6 +7,7 @@ import io.fluxgossip.transport.Transport;
 import io.rsocket.RSocketErrorException;
 import io.rsocket.exceptions.ConnectionErrorException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +17,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Until the connection is established, that is, until both nodes have accepted each other's hello, only the first
  * reason is kept. On a connection that the peer has opened, it is logged at once. On a connection that this node has
  * opened, it becomes the error of the attempt to connect ({@link #causeOf}), which the caller logs.
+ *
+ * <p>The refusal of a single message leaves the connection open.
  */
 final class RefusalHandler {
+
+    /** Maximum number of refused messages that are logged, so that a noisy peer does not hide others. */
+    private static final int MAX_LOGGED_MESSAGES = 3;
 
     private final FrameFilter.Peer link;
     private final FramedSocket framed;
     private final Transport.Traffic traffic;
     private final AtomicBoolean isExpelled = new AtomicBoolean();
+    private final AtomicInteger loggedMessages = new AtomicInteger();
 
     /** The first refusal before the connection was established; null if there was none. */
     private volatile @Nullable ConnectionRefusedException handshakeRefusal;
@@ -31,6 +38,15 @@ final class RefusalHandler {
         this.link = link;
         this.framed = framed;
         this.traffic = traffic;
+    }
+
+    /** Counts a refused message, and logs the reason if it is among the first three of this connection. */
+    void refuseMessage(String reason) {
+        if (loggedMessages.get() < MAX_LOGGED_MESSAGES && loggedMessages.incrementAndGet() <= MAX_LOGGED_MESSAGES) {
+            traffic.refused(reason + " (" + link + ")");
+        } else {
+            traffic.refusedAgain();
+        }
     }
 
     /** Records that the peer is not admitted, before the connection is established. Does not close the connection. */

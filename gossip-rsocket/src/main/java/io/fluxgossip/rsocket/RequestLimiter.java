@@ -7,7 +7,6 @@ import io.rsocket.RSocket;
 import io.rsocket.frame.FrameType;
 import io.rsocket.plugins.RequestInterceptor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,25 +18,19 @@ final class RequestLimiter implements RequestInterceptor {
 
     private final int maxMessageBytes;
     private final Bounds bounds;
-    private final Consumer<String> onRefused;
-    private final Consumer<String> expel;
+    private final RefusalHandler refusals;
     private final AtomicInteger openRequests = new AtomicInteger();
 
-    /**
-     * @param onRefused counts and logs a rejected message
-     * @param expel sends a reason to the peer and closes the connection
-     */
-    RequestLimiter(RSocketSpec spec, Consumer<String> onRefused, Consumer<String> expel) {
+    RequestLimiter(RSocketSpec spec, RefusalHandler refusals) {
         this.maxMessageBytes = spec.maxMessageBytes();
         this.bounds = spec.bounds();
-        this.onRefused = onRefused;
-        this.expel = expel;
+        this.refusals = refusals;
     }
 
     @Override
     public void onStart(int stream, FrameType kind, @Nullable ByteBuf metadata) {
         if (openRequests.incrementAndGet() == bounds.of(Bound.REQUESTS) + 1) {
-            expel.accept(bounds.exceeded(Bound.REQUESTS));
+            refusals.expel(bounds.exceeded(Bound.REQUESTS));
         }
     }
 
@@ -45,7 +38,7 @@ final class RequestLimiter implements RequestInterceptor {
     public void onTerminate(int stream, FrameType kind, @Nullable Throwable failure) {
         openRequests.decrementAndGet();
         if (failure != null) {
-            onRefused.accept("a message was not taken, the limit is " + maxMessageBytes
+            refusals.refuseMessage("a message was not taken, the limit is " + maxMessageBytes
                     + " bytes (RSocketSpec.maxMessageBytes): " + failure.getMessage());
         }
     }

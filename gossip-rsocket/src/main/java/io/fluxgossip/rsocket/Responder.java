@@ -55,13 +55,13 @@ final class Responder implements RSocket {
     private final Link link;
     private final PayloadCodec codec;
     private final Bounds bounds;
-    private final Transport.Traffic traffic;
+    private final RefusalHandler refusals;
 
-    Responder(Link link, PayloadCodec codec, RSocketSpec spec, Transport.Traffic traffic) {
+    Responder(Link link, PayloadCodec codec, RSocketSpec spec, RefusalHandler refusals) {
         this.bounds = spec.bounds();
         this.link = link;
         this.codec = codec;
-        this.traffic = traffic;
+        this.refusals = refusals;
     }
 
     @Override
@@ -94,7 +94,7 @@ final class Responder implements RSocket {
             case Frame.Tell(Message.Notice notice)
             when node != null -> node.receive(notice, link.backpressure().onPushQueued(bytes));
             case Frame.Refusal refusal when !link.isOutbound() -> link.onRefusedByPeer(refusal.reason());
-            default -> traffic.refused(describeUnexpected(frame));
+            default -> refusals.refuseMessage(describeUnexpected(frame));
         }
     }
 
@@ -117,7 +117,7 @@ final class Responder implements RSocket {
                     ? node.exchange(exchange).flatMap(this::respondWith).onErrorResume(this::refuseAfterFailure)
                     : refuseOverRateLimit();
         }
-        traffic.refused(describeUnexpected(frame));
+        refusals.refuseMessage(describeUnexpected(frame));
         return link.respond(new Frame.Refusal(describeUnexpected(frame)));
     }
 
@@ -138,7 +138,7 @@ final class Responder implements RSocket {
                     ? node.pieces(request).concatMap(this::respondWith, 0).onErrorResume(this::refuseAfterFailure)
                     : refuseOverRateLimit().flux();
         }
-        traffic.refused(describeUnexpected(frame));
+        refusals.refuseMessage(describeUnexpected(frame));
         return link.respond(new Frame.Refusal(describeUnexpected(frame))).flux();
     }
 
@@ -148,7 +148,7 @@ final class Responder implements RSocket {
 
     private Mono<Payload> refuseOverRateLimit() {
         String reason = bounds.exceeded(Bound.REQUESTS_PER_SECOND);
-        traffic.refused(reason);
+        refusals.refuseMessage(reason);
         return link.respond(new Frame.Refusal(reason));
     }
 

@@ -95,14 +95,10 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         this.host = context.host();
         this.socket = socket;
         this.outbound = outbound;
-        LinkTraffic traffic = new LinkTraffic(host.traffic(), this);
-        this.codec = new PayloadCodec(socket.channel().alloc(), traffic, context.origins(), spec.maxMessageBytes());
-        this.helloHandshake = new HelloHandshake(context, codec, socket);
         this.eventLoop = Schedulers.fromExecutor(socket.channel().eventLoop());
         this.writeReadiness = new WriteReadiness(socket, handshakeState::ready);
         this.backpressure = new Backpressure(socket.channel());
         this.rateLimit = rateLimit;
-        this.requestLimiter = new RequestLimiter(spec, traffic::refused, this::expel);
         this.frameFilter = new FrameFilter(spec, memory, this);
         socket.addHandlerLast(FrameDecoder.of(socket.channel(), frameFilter::maxFrameBytes, this::onPartReceived))
                 .addHandlerLast(frameFilter)
@@ -110,7 +106,10 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         this.framed = new FramedSocket(
                 socket, outbound, new KeepAlive(spec, socket, outbound, this::close), () -> memory.onDataQueued(this));
         this.refusals = new RefusalHandler(this, framed, host.traffic());
-        this.responder = new Responder(this, codec, spec, traffic);
+        this.codec = new PayloadCodec(context, socket.channel().alloc(), refusals);
+        this.helloHandshake = new HelloHandshake(context, codec, socket);
+        this.requestLimiter = new RequestLimiter(spec, refusals);
+        this.responder = new Responder(this, codec, spec, refusals);
         context.encryption().installHandlers(socket, outbound, refusals::refuse);
     }
 
