@@ -7,10 +7,10 @@ import io.fluxgossip.rsocket.bounds.Bounds;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.MalformedFrameException;
 import io.fluxgossip.transport.Transport;
+import io.fluxgossip.transport.internal.TokenBucket;
 import io.netty.buffer.ByteBuf;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -28,40 +28,22 @@ import reactor.core.publisher.Mono;
  */
 final class Responder implements RSocket {
 
-    /** The connection on which the requests arrive. */
-    interface Link {
-        /** Returns the node's receiver for the peer's messages; null until the connection is established. */
-        Transport.@Nullable Inbound inbound();
-
-        boolean isOutbound();
-
-        Backpressure backpressure();
-
-        /** Counts one request against the rate limit of the peer's address, and returns whether it may be answered. */
-        boolean tryAcquireRequest();
-
-        /** Emits the payload of a response when the socket has room. */
-        Mono<Payload> respond(Frame frame);
-
-        /**
-         * Answers one step of the handshake. After the last answer has been sent, the connection is passed to the node.
-         */
-        Mono<Payload> answerHandshakeStep(Frame.Step step);
-
-        /** Closes an inbound connection whose peer has refused the proof or the identity of this node. */
-        void onRefusedByPeer(String reason);
-    }
-
-    private final Link link;
+    private final SocketLink link;
     private final PayloadCodec codec;
     private final Bounds bounds;
     private final RefusalHandler refusals;
+    private final Backpressure backpressure;
 
-    Responder(Link link, PayloadCodec codec, RSocketSpec spec, RefusalHandler refusals) {
-        this.bounds = spec.bounds();
+    /** Limits the requests per second. All connections with the same remote address share it. */
+    private final TokenBucket rateLimit;
+
+    Responder(SocketLink link, PayloadCodec codec, Bounds bounds, RefusalHandler refusals, TokenBucket rateLimit) {
         this.link = link;
         this.codec = codec;
+        this.bounds = bounds;
         this.refusals = refusals;
+        this.backpressure = new Backpressure(link.socket().channel());
+        this.rateLimit = rateLimit;
     }
 
     @Override
@@ -92,7 +74,7 @@ final class Responder implements RSocket {
         Transport.Inbound node = link.inbound();
         switch (frame) {
             case Frame.Tell(Message.Notice notice)
-            when node != null -> node.receive(notice, link.backpressure().onPushQueued(bytes));
+            when node != null -> node.receive(notice, backpressure.onPushQueued(bytes));
             case Frame.Refusal refusal when !link.isOutbound() -> link.onRefusedByPeer(refusal.reason());
             default -> refusals.refuseMessage(describeUnexpected(frame));
         }
@@ -113,7 +95,7 @@ final class Responder implements RSocket {
             return link.answerHandshakeStep(step);
         }
         if (frame instanceof Frame.Tell(Message.Exchange exchange) && node != null) {
-            return link.tryAcquireRequest()
+            return rateLimit.take(System.nanoTime())
                     ? node.exchange(exchange).flatMap(this::respondWith).onErrorResume(this::refuseAfterFailure)
                     : refuseOverRateLimit();
         }
@@ -134,7 +116,7 @@ final class Responder implements RSocket {
     private Flux<Payload> answerInPieces(Frame frame) {
         Transport.Inbound node = link.inbound();
         if (frame instanceof Frame.Tell(Message.Request request) && node != null) {
-            return link.tryAcquireRequest()
+            return rateLimit.take(System.nanoTime())
                     ? node.pieces(request).concatMap(this::respondWith, 0).onErrorResume(this::refuseAfterFailure)
                     : refuseOverRateLimit().flux();
         }

@@ -47,7 +47,7 @@ import reactor.util.Loggers;
  * <p>Invariant: messages are encoded and written on the event loop, in the order of the calls, and the node is asked
  * for the next push only while the socket has room.
  */
-final class SocketLink implements Transport.Connection, FrameFilter.Peer, MemoryBudget.Holder, Responder.Link {
+final class SocketLink implements Transport.Connection, FrameFilter.Peer, MemoryBudget.Holder {
 
     /** Longest time that {@link #finish} waits for the peer to read. */
     private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(5);
@@ -62,14 +62,9 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     private final boolean outbound;
     private final PayloadCodec codec;
     private final WriteReadiness writeReadiness;
-    private final Backpressure backpressure;
     private final FrameFilter frameFilter;
     private final Scheduler eventLoop;
     private final RequestLimiter requestLimiter;
-
-    /** Limits the requests per second. All connections with the same remote address share it. */
-    private final TokenBucket rateLimit;
-
     private final FramedSocket framed;
     private final Responder responder;
 
@@ -97,8 +92,6 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         this.outbound = outbound;
         this.eventLoop = Schedulers.fromExecutor(socket.channel().eventLoop());
         this.writeReadiness = new WriteReadiness(socket, handshakeState::ready);
-        this.backpressure = new Backpressure(socket.channel());
-        this.rateLimit = rateLimit;
         this.frameFilter = new FrameFilter(spec, memory, this);
         socket.addHandlerLast(FrameDecoder.of(socket.channel(), frameFilter::maxFrameBytes, this::onPartReceived))
                 .addHandlerLast(frameFilter)
@@ -109,7 +102,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         this.codec = new PayloadCodec(context, socket.channel().alloc(), refusals);
         this.helloHandshake = new HelloHandshake(context, codec, socket);
         this.requestLimiter = new RequestLimiter(spec, refusals);
-        this.responder = new Responder(this, codec, spec, refusals);
+        this.responder = new Responder(this, codec, spec.bounds(), refusals, rateLimit);
         context.encryption().installHandlers(socket, outbound, refusals::refuse);
     }
 
@@ -140,23 +133,13 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         return responder;
     }
 
-    @Override
-    public Backpressure backpressure() {
-        return backpressure;
-    }
-
     /** Returns the counter of the open requests of the peer. */
     RequestLimiter requestLimiter() {
         return requestLimiter;
     }
 
-    @Override
-    public boolean tryAcquireRequest() {
-        return rateLimit.take(System.nanoTime());
-    }
-
-    @Override
-    public Transport.@Nullable Inbound inbound() {
+    /** Returns the node's receiver for the peer's messages; null until the connection is established. */
+    Transport.@Nullable Inbound inbound() {
         return handshakeState.inbound();
     }
 
@@ -198,14 +181,14 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         return Mono.defer(() -> Mono.<Hello>error(refusals.causeOf(failure))).subscribeOn(eventLoop);
     }
 
-    @Override
-    public void onRefusedByPeer(String reason) {
+    /** Closes an inbound connection whose peer has refused the proof or the identity of this node. */
+    void onRefusedByPeer(String reason) {
         refusals.onRefusedByPeer(reason);
         close(reason);
     }
 
-    @Override
-    public Mono<Payload> answerHandshakeStep(Frame.Step step) {
+    /** Answers one step of the handshake. When the last answer is sent, the connection is passed to the node. */
+    Mono<Payload> answerHandshakeStep(Frame.Step step) {
         Frame answer = helloHandshake.answerTo(step);
         if (answer instanceof Frame.Refusal refusal && isFault(refusal.kind())) {
             refusals.refuse(refusal.reason());
@@ -228,10 +211,10 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     }
 
     /**
-     * The frame is encoded only on demand, since the buffer of a waiting payload would leak if the connection closed.
+     * Emits the payload of a response when the socket has room. The frame is encoded only on demand, since the buffer
+     * of a waiting payload would leak if the connection closed.
      */
-    @Override
-    public Mono<Payload> respond(Frame frame) {
+    Mono<Payload> respond(Frame frame) {
         return writeReadiness.whenWritable().thenReturn(frame).map(codec::write);
     }
 
