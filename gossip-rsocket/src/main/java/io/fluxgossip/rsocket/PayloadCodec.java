@@ -12,7 +12,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.rsocket.Payload;
 import io.rsocket.util.ByteBufPayload;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the {@link Frame}s of one connection to RSocket payloads and back. A frame here is one whole message of the
@@ -51,16 +50,6 @@ final class PayloadCodec {
         }
         traffic.sent(size);
         return ByteBufPayload.create(written);
-    }
-
-    /** Encodes a fire-and-forget message; returns null if it is too large. An exchange repairs the loss later. */
-    @Nullable
-    Payload writeWithinLimit(Message.Notice notice) {
-        try {
-            return write(new Frame.Tell(notice));
-        } catch (TooLargeException tooLarge) {
-            return null;
-        }
     }
 
     /**

@@ -97,10 +97,9 @@ final class Responder implements RSocket {
         if (frame instanceof Frame.Tell(Message.Exchange exchange) && node != null) {
             return rateLimit.take(System.nanoTime())
                     ? node.exchange(exchange).flatMap(this::respondWith).onErrorResume(this::refuseAfterFailure)
-                    : refuseOverRateLimit();
+                    : refuse(bounds.exceeded(Bound.REQUESTS_PER_SECOND));
         }
-        refusals.refuseMessage(describeUnexpected(frame));
-        return link.respond(new Frame.Refusal(describeUnexpected(frame)));
+        return refuse(describeUnexpected(frame));
     }
 
     @Override
@@ -118,18 +117,16 @@ final class Responder implements RSocket {
         if (frame instanceof Frame.Tell(Message.Request request) && node != null) {
             return rateLimit.take(System.nanoTime())
                     ? node.pieces(request).concatMap(this::respondWith, 0).onErrorResume(this::refuseAfterFailure)
-                    : refuseOverRateLimit().flux();
+                    : refuse(bounds.exceeded(Bound.REQUESTS_PER_SECOND)).flux();
         }
-        refusals.refuseMessage(describeUnexpected(frame));
-        return link.respond(new Frame.Refusal(describeUnexpected(frame))).flux();
+        return refuse(describeUnexpected(frame)).flux();
     }
 
     private Mono<Payload> respondWith(Message message) {
         return link.respond(new Frame.Tell(message));
     }
 
-    private Mono<Payload> refuseOverRateLimit() {
-        String reason = bounds.exceeded(Bound.REQUESTS_PER_SECOND);
+    private Mono<Payload> refuse(String reason) {
         refusals.refuseMessage(reason);
         return link.respond(new Frame.Refusal(reason));
     }

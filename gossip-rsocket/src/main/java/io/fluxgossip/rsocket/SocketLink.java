@@ -312,12 +312,12 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     /** Runs on the event loop, so that messages keep their order and callers of the node do not encode them. */
     private void write(Message.Notice notice) {
         try {
-            Payload payload = codec.writeWithinLimit(notice);
-            if (payload != null) {
-                requester()
-                        .fireAndForget(payload)
-                        .subscribe(null, failure -> LOG.debug("a message to {} was lost: {}", this, failure));
-            }
+            Payload payload = codec.write(new Frame.Tell(notice));
+            requester()
+                    .fireAndForget(payload)
+                    .subscribe(null, failure -> LOG.debug("a message to {} was lost: {}", this, failure));
+        } catch (PayloadCodec.TooLargeException tooLarge) {
+            // The codec has counted the refusal, and an exchange repairs the loss later.
         } catch (Throwable failure) {
             LOG.error("closing {}: a message could not be written", this, failure);
             close("a message could not be written");
