@@ -3,7 +3,6 @@ package io.fluxgossip.rsocket;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.bounds.Bounds;
 import io.netty.buffer.ByteBuf;
-import io.rsocket.RSocket;
 import io.rsocket.frame.FrameType;
 import io.rsocket.plugins.RequestInterceptor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,14 +52,4 @@ final class RequestLimiter implements RequestInterceptor {
 
     @Override
     public void dispose() {}
-
-    @Override
-    public boolean isDisposed() {
-        return false;
-    }
-
-    /** Returns this interceptor, in the form of the factory that {@code forRequestsInResponder} expects. */
-    RequestInterceptor interceptorFor(RSocket unused) {
-        return this;
-    }
 }
