@@ -20,25 +20,16 @@ public final class EventSpec<T> extends TopicSettings<EventSpec<T>> {
         Access.register(EventSpec.class, spec -> spec.topic);
     }
 
-    private final TopicSettings<?> topic;
-    private final Duration keep;
-    private final Maker maker;
+    /** The topic that contains the events. */
+    private final TopicSpec<byte[], T> topic;
 
-    /** Creates the spec of the topic that contains the events. */
-    @FunctionalInterface
-    interface Maker {
-        TopicSettings<?> topic(Duration keep);
-    }
-
-    private EventSpec(TopicSettings<?> topic, Duration keep, Maker maker) {
+    private EventSpec(TopicSpec<byte[], T> topic) {
         super(topic.config());
         this.topic = topic;
-        this.keep = keep;
-        this.maker = maker;
     }
 
-    static <T> EventSpec<T> of(Maker maker) {
-        return new EventSpec<>(maker.topic(KEEP).maxKeys(Integer.MAX_VALUE), KEEP, maker);
+    static <T> EventSpec<T> of(TopicSpec<byte[], T> topic) {
+        return new EventSpec<>(topic.expiring(KEEP).maxKeys(Integer.MAX_VALUE));
     }
 
     /**
@@ -47,7 +38,7 @@ public final class EventSpec<T> extends TopicSettings<EventSpec<T>> {
      * this time.
      */
     public EventSpec<T> keep(Duration time) {
-        return new EventSpec<>(maker.topic(time).with(config()), time, maker);
+        return new EventSpec<>(topic.expiring(time));
     }
 
     @Override
@@ -56,7 +47,7 @@ public final class EventSpec<T> extends TopicSettings<EventSpec<T>> {
             throw new IllegalArgumentException(
                     "events are kept in memory only, so topic '" + changed.name() + "' cannot be durable");
         }
-        return new EventSpec<>(topic.with(changed).maxKeys(Integer.MAX_VALUE), keep, maker);
+        return new EventSpec<>(topic.with(changed).maxKeys(Integer.MAX_VALUE));
     }
 
     @Override
