@@ -7,23 +7,18 @@ import reactor.util.Loggers;
 public final class ProgressLog {
 
     private static final Logger LOG = Loggers.getLogger("io.fluxgossip.GossipNode");
-    private static final ThreadLocal<Boolean> IS_MUTED = ThreadLocal.withInitial(() -> false);
+    private static final ScopedValue<Boolean> IS_MUTED = ScopedValue.newInstance();
 
     private ProgressLog() {}
 
     public static void info(String format, Object... arguments) {
-        if (!IS_MUTED.get()) {
+        if (!IS_MUTED.orElse(false)) {
             LOG.info(format, arguments);
         }
     }
 
     /** Runs work, and drops the lines that it logs on this thread. */
     public static void muted(Runnable work) {
-        IS_MUTED.set(true);
-        try {
-            work.run();
-        } finally {
-            IS_MUTED.remove();
-        }
+        ScopedValue.where(IS_MUTED, true).run(work);
     }
 }
