@@ -16,6 +16,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -66,7 +67,7 @@ public final class Examination {
     private Mono<List<Finding>> examineNode(Transport.Connection peer) {
         return Flux.range(0, ROUND_TRIPS)
                 .concatMap(trip -> RoundTrip.measure(peer).timeout(timeout))
-                .collectList()
+                .collectSortedList(Comparator.comparing(RoundTrip::time))
                 .flatMap(trips -> checkLargePackets(peer).map(lost -> {
                     List<Finding> findings = findings(peer.peer(), trips);
                     lost.ifPresent(findings::add);
@@ -87,19 +88,20 @@ public final class Examination {
                                         + " compare the MTU of the networks"))));
     }
 
+    /** @param trips the fastest first, which gives the most precise difference between the clocks */
     private List<Finding> findings(Hello peer, List<RoundTrip> trips) {
         List<Finding> findings = new ArrayList<>();
         findings.add(new Finding(Kind.NODE, describeNode(peer.speaker())));
+        RoundTrip median = trips.get(trips.size() / 2);
         findings.add(new Finding(
-                Kind.ROUND_TRIP,
-                "a round trip takes " + RoundTrip.median(trips).formattedTime() + ", the median of " + trips.size()));
+                Kind.ROUND_TRIP, "a round trip takes " + median.formattedTime() + ", the median of " + trips.size()));
         if (peer.protocol() != Hello.PROTOCOL) {
             findings.add(new Finding(
                     Kind.PROTOCOL,
                     "the peer uses protocol version " + peer.protocol() + ", this node version " + Hello.PROTOCOL
                             + "; the versions are compatible"));
         }
-        Duration ahead = RoundTrip.fastest(trips).clockAhead();
+        Duration ahead = trips.getFirst().clockAhead();
         if (ahead.abs().compareTo(CLOCK_TOLERANCE) > 0) {
             findings.add(new Finding(
                     Kind.CLOCK,

@@ -6,7 +6,6 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -50,20 +49,6 @@ record RoundTrip(Duration time, Duration clockAhead) {
         Duration time = answer.elapsedSinceSubscription();
         Instant peerClock = Instant.ofEpochMilli(answer.get().clockMillis()).plus(time.dividedBy(2));
         return new RoundTrip(time, Duration.between(answer.timestamp(), peerClock));
-    }
-
-    /** Returns the fastest round trip, which gives the most precise difference between the clocks. */
-    static RoundTrip fastest(List<RoundTrip> trips) {
-        return trips.stream().min(Comparator.comparing(RoundTrip::time)).orElseThrow();
-    }
-
-    /** Returns the round trip with the median time. */
-    static RoundTrip median(List<RoundTrip> trips) {
-        return trips.stream()
-                .sorted(Comparator.comparing(RoundTrip::time))
-                .skip(trips.size() / 2)
-                .findFirst()
-                .orElseThrow();
     }
 
     String formattedTime() {
