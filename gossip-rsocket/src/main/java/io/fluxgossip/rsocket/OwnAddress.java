@@ -10,8 +10,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Finds an address of this machine or pod that other nodes can reach, for a node that listens on all interfaces and has
@@ -35,12 +33,9 @@ final class OwnAddress {
      * network interface. Empty if there is none yet. Causes no network traffic.
      */
     static Optional<String> find() {
-        return Stream.<Supplier<Optional<InetAddress>>>of(
-                        () -> sourceAddressFor(REMOTE_IPV4),
-                        () -> sourceAddressFor(REMOTE_IPV6),
-                        OwnAddress::interfaceAddress)
-                .flatMap(source -> source.get().stream())
-                .findFirst()
+        return sourceAddressFor(REMOTE_IPV4)
+                .or(() -> sourceAddressFor(REMOTE_IPV6))
+                .or(OwnAddress::interfaceAddress)
                 .map(NetUtil::toAddressString);
     }
 
