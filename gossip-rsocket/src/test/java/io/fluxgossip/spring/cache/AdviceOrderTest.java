@@ -7,6 +7,7 @@ import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.TestTransactions.ReactiveTransactions;
 import io.fluxgossip.spring.TestTransactions.Transactions;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -44,7 +45,7 @@ class AdviceOrderTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
     private final Cache there = Objects.requireNonNull(
-            GossipCacheManager.overCaffeine(cluster.node("n2")).getCache("prices"));
+            GossipCacheManager.overCaffeine(cluster.node("n2"), "", List.of()).getCache("prices"));
 
     /** The advice for caches is the outer one. */
     @Configuration

@@ -307,7 +307,7 @@ class CacheManagerTest {
     void reactiveLoadThatThrowsLeavesItsKeyUsable() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Cache cache = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
+                    GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of()).getCache("prices"));
 
             assertThatThrownBy(() -> cache.retrieve("tea", () -> {
                                 throw new IllegalArgumentException();
@@ -324,7 +324,7 @@ class CacheManagerTest {
     void reactiveLoadThatReadsItsOwnKeyFails() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Cache cache = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
+                    GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of()).getCache("prices"));
 
             assertThatThrownBy(() -> cache.retrieve("tea", () -> cache.retrieve("tea", CompletableFuture::new))
                             .getNow(null))
@@ -336,7 +336,7 @@ class CacheManagerTest {
     void hitDoesNotEncodeItsKey() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Cache cache = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
+                    GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of()).getCache("prices"));
             SimpleKey key = new SimpleKey("tea".repeat(1_000), 1);
 
             assertThat(Allocations.perRun(() -> cache.get(key, () -> "v"))).isLessThan(200);

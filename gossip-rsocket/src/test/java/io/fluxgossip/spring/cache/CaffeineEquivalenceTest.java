@@ -104,7 +104,7 @@ class CaffeineEquivalenceTest {
     }
 
     private GossipCacheManager ours(String spec) {
-        return GossipCacheManager.overCaffeine(cluster.node("n1"), spec);
+        return GossipCacheManager.overCaffeine(cluster.node("n1"), spec, List.of());
     }
 
     /** A caller whose load fails tries again, so a further load cannot change its result. */

@@ -86,7 +86,7 @@ class EvictionStormTest {
                     .contextWrite(NodeInternals.LASTING)
                     .subscribe(event -> met.add(event.member().id()));
             this.node = node;
-            this.caches = GossipCacheManager.overCaffeine(node);
+            this.caches = GossipCacheManager.overCaffeine(node, "", List.of());
         }
 
         String name() {

@@ -53,7 +53,7 @@ class StaleValuesTest {
 
             Instance(GossipNode node) {
                 cache = Objects.requireNonNull(
-                        GossipCacheManager.overCaffeine(node).getCache("prices"));
+                        GossipCacheManager.overCaffeine(node, "", List.of()).getCache("prices"));
             }
         }
 

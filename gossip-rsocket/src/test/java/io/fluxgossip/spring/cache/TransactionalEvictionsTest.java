@@ -7,6 +7,7 @@ import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.TestTransactions.ReactiveTransactions;
 import io.fluxgossip.spring.TestTransactions.Transactions;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +48,7 @@ class TransactionalEvictionsTest {
     void anEvictionIsRepeatedAfterTheCommit(String kind) {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             Cache there = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n2")).getCache("prices"));
+                    GossipCacheManager.overCaffeine(cluster.node("n2"), "", List.of()).getCache("prices"));
             Runnable reload = () -> {
                 cluster.runUntilConverged();
                 assertThat(there.get("tea", () -> "old row")).isEqualTo("old row");
