@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which values were loaded before an eviction. A load begins when an entry is not found, and ends when it is
- * stored. Not thread-safe: callers synchronize.
+ * stored. Safe for any thread; callers synchronize on it to combine several steps.
  *
  * <p>A store that has the {@link Ticket} of its load is judged exactly. Any other store does not show to which load it
  * belongs, so its value is not kept while a load from before an eviction may be under way.
@@ -86,7 +86,7 @@ final class Loads {
     }
 
     /** @param owner a thread, or {@link #ANY_THREAD} */
-    Ticket begin(Object key, long owner) {
+    synchronized Ticket begin(Object key, long owner) {
         forgetOld();
         Map<Long, Group> groups = all.remove(key);
         Map<Long, Group> last = groups == null ? new HashMap<>() : groups;
@@ -106,7 +106,7 @@ final class Loads {
     }
 
     /** The value of this load is put; returns whether its key was, or may have been, evicted meanwhile. */
-    boolean endsEvicted(Ticket load) {
+    synchronized boolean endsEvicted(Ticket load) {
         if (groupsOf(load.key).get(load.owner) != load.group) {
             return mayBeEvictedSince(load.key, load.evictions);
         }
@@ -115,7 +115,7 @@ final class Loads {
     }
 
     /** A value of an unknown load is put; returns whether it may have been loaded before an eviction. */
-    boolean endsEvicted(Object key, long thread) {
+    synchronized boolean endsEvicted(Object key, long thread) {
         Map<Long, Group> groups = groupsOf(key);
         Optional<Group> evicted = Stream.of(thread, ANY_THREAD)
                 .flatMap(owner -> Stream.ofNullable(groups.get(owner)))
@@ -158,13 +158,13 @@ final class Loads {
     }
 
     /** Leaves out an eviction that the caller of an update has put before it. */
-    boolean mayBeEvictedSince(Object key, long count, @Nullable Caller updater) {
+    synchronized boolean mayBeEvictedSince(Object key, long count, @Nullable Caller updater) {
         return lastForgotten > count
                 || lastOfAnyKey.numberFor(updater) > count
                 || recentEvictions.getOrDefault(key.hashCode(), Eviction.NONE).numberFor(updater) > count;
     }
 
-    void evicted(Object key, @Nullable Caller by) {
+    synchronized void evicted(Object key, @Nullable Caller by) {
         Eviction last = Objects.requireNonNullElse(recentEvictions.remove(key.hashCode()), Eviction.NONE);
         recentEvictions.put(key.hashCode(), last.followedBy(evictions.incrementAndGet(), by));
         if (recentEvictions.size() > MAX_RECENT_EVICTIONS) {
@@ -175,13 +175,13 @@ final class Loads {
         outdateLoadsOf(key);
     }
 
-    void allEvicted(@Nullable Caller by) {
+    synchronized void allEvicted(@Nullable Caller by) {
         unknownKeyEvicted(by);
         all.keySet().forEach(this::outdateLoadsOf);
     }
 
     /** Records the eviction of a key that no load has, but that a running update may be about to put. */
-    void unknownKeyEvicted(@Nullable Caller by) {
+    synchronized void unknownKeyEvicted(@Nullable Caller by) {
         lastOfAnyKey = lastOfAnyKey.followedBy(evictions.incrementAndGet(), by);
     }
 
