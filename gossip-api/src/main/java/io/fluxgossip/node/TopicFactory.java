@@ -13,15 +13,14 @@ import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
-import io.fluxgossip.node.merging.MergingTopicFactory;
+import io.fluxgossip.node.topic.MergingTopicFactory;
 import io.fluxgossip.node.pipeline.JournalBarrier;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.topic.AgreementFeed;
-import io.fluxgossip.node.topic.CellTopic;
-import io.fluxgossip.node.topic.EventLogTopic;
+import io.fluxgossip.node.topic.LocalEventTopic;
 import io.fluxgossip.node.topic.KeyedTopic;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.OwnershipGuard;
@@ -96,7 +95,7 @@ record TopicFactory(
         PropagationTimers timers =
                 PropagationTimers.create(loop, receipts, meter -> meters.registerTimer(meter, spec.name()));
         if (replica.holdsEvents()) {
-            return new EventLogTopic<>(parts);
+            return new LocalEventTopic<>(parts, members, joining);
         }
         StalenessFeed staleness = new StalenessFeed(
                 loop,
@@ -113,7 +112,7 @@ record TopicFactory(
             merged.load(replica);
         }
         return merged != null
-                ? new CellTopic<>(parts, services, merged)
+                ? MergingTopicFactory.create(parts, services, merged)
                 : new ValueTopic<>(parts, services, members, new OwnershipGuard(loop.id(), spec.name()));
     }
 

@@ -22,7 +22,6 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Fsync;
-import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.testing.MemoryStorage;
@@ -142,7 +141,7 @@ class LongRunningClusterTest {
         GossipNode node = cluster.node("n1");
         for (ReplicatedTopic topic : topicsOf(node)) {
             Replica replica =
-                    ((LocalTopic<?, ?>) (topic instanceof TopicDelegate kind ? kind.topic() : topic)).replica();
+                    ((LocalTopic<?, ?>) topic).replica();
             costs.merge("entries", (long) replica.entryCount(), Long::sum);
             costs.merge("bytes of entries", replica.bytes(), Long::sum);
             costs.merge("watermarks", (long) replica.digest().watermarks().size(), Long::sum);

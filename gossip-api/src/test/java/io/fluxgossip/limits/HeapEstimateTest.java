@@ -15,7 +15,6 @@ import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.TestNodes;
-import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -144,7 +143,7 @@ class HeapEstimateTest {
             long before = heap.getAsLong();
             IntStream.range(0, count).forEach(i -> write.apply(topic, i).block());
             LocalTopic<?, ?> local =
-                    (LocalTopic<?, ?>) (topic instanceof TopicDelegate delegate ? delegate.topic() : topic);
+                    (LocalTopic<?, ?>) topic;
             previous = new WeakReference<>(local.replica());
             long estimate = local.replica().capacity().occupancy().heapBytes();
             String label = kind.equals("warm-up") ? "ignored " : "ratio ";

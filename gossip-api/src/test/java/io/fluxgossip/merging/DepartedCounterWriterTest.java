@@ -12,7 +12,6 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
@@ -86,7 +85,7 @@ class DepartedCounterWriterTest {
         cluster.node("n3").leave().subscribe();
         cluster.advance(ofMinutes(2));
 
-        Object store = ((LocalTopic<?, ?>) ((TopicDelegate) counters).topic()).store();
+        Object store = ((LocalTopic<?, ?>) counters).store();
         HashTrie<?, ?> keys = (HashTrie<?, ?>) Internals.field(Internals.field(store, "snapshot"), "keys");
         assertThat(keys.values().map(key -> (Entry) Internals.field(key, "changedCell")))
                 .hasSize(COUNTERS)

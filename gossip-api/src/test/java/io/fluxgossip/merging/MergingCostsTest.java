@@ -10,7 +10,7 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.node.merging.MergedReads;
+import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -110,7 +110,7 @@ class MergingCostsTest {
     }
 
     private static int cells(CounterTopic<String> counter) {
-        Replica replica = ((MergedReads<?, ?>) counter).topic().replica();
+        Replica replica = ((LocalTopic<?, ?>) counter).replica();
         return replica.size();
     }
 }

@@ -5,9 +5,11 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
@@ -39,7 +41,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Writes and distributes the events of one open {@link EventTopic}. {@link LocalEventTopic} is the API in front of it.
+ * Writes and distributes the events of one open {@link EventTopic}. {@code LocalEventTopic} is the API in front of it.
  *
  * <p>An event is stored as an entry of the topic's replica. Its key consists of the sender and a sequence number,
  * and it expires after the topic's {@code keep} time. Subscribers read the events from the replica, each at its
@@ -181,7 +183,7 @@ public final class EventLog {
      * Logs events that a subscriber of {@code payloads()} has missed, since that stream has no element for a loss.
      * Called from any thread.
      */
-    void logLoss(Event.Missed<?> loss) {
+    public void logLoss(Event.Missed<?> loss) {
         lossLog.write("a subscriber of payloads() has missed " + loss.count() + " events of " + loss.sender()
                 + " in topic '" + codec.topic() + "'; events() reports such losses");
     }
@@ -191,29 +193,36 @@ public final class EventLog {
      *
      * @param replay whether the subscriber also receives the earlier events that are still held
      */
-    EventPosition newPosition(boolean replay) {
+    public EventPosition newPosition(boolean replay) {
         long nowMillis = loop.now();
         Senders openSenders = senders;
         return new EventPosition(openSenders == null ? List.of() : openSenders.all(), nowMillis, replay);
     }
 
     /** Emits the events from a position on, and advances it. A position supports one subscriber at a time. */
-    <T> Flux<Event<T>> flux(EventSubscription.Reader<T> reader, EventPosition position) {
+    public <T> Flux<Event<T>> flux(Reader<T> reader, EventPosition position) {
         return subscribers.flux(subscriber -> new EventSubscription<>(
                 subscriber, subscribers, replica, () -> senders, missedEvents, reader, position));
+    }
+
+    /** Creates the element for an event of a sender; null if the event is for other members. */
+    @FunctionalInterface
+    public interface Reader<T> {
+        @Nullable
+        Event<T> read(NodeId sender, long number, Entry event);
     }
 
     /**
      * Writes one event, and emits its version. Fails at once if it has to wait for room and too many calls wait
      * already.
      */
-    Mono<Version> write(Bytes value) {
+    public Mono<Version> write(Bytes value) {
         int permits = WaitingCalls.permitsFor(value.size());
         return outcomeOf(topicWriter.call(() -> writeOrEnqueue(List.of(value), permits), permits));
     }
 
     /** Writes one event, and emits its version. Completes empty if it would wait, or if the topic is half full. */
-    Mono<Version> offer(Bytes value) {
+    public Mono<Version> offer(Bytes value) {
         Mono<Batch> tried = topicWriter.call(() -> writeIfRoom(value), WaitingCalls.permitsFor(value.size()));
         return outcomeOf(tried.filter(Batch::isFinished));
     }
@@ -251,7 +260,7 @@ public final class EventLog {
      *
      * @param encoder creates the value of an event
      */
-    <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
+    public <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
         return topicWriter.callAll(
                 payloads,
                 encoder,

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * are not. They are recognized by their numbers if they had arrived at the start, and by their age if they arrive
  * later, while the topic is catching up.
  */
-final class EventPosition {
+public final class EventPosition {
 
     /** The time at which the subscriber started, by the node's monotonic clock. */
     private final long startMillis;

@@ -2,7 +2,6 @@ package io.fluxgossip.node.event;
 
 import io.fluxgossip.Event;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.event.RecentEvents;
@@ -38,7 +37,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
     /** Counts the events that the subscribers of the topic have missed. */
     private final LongAdder topicMissedCount;
 
-    private final Reader<T> reader;
+    private final EventLog.Reader<T> reader;
     private final EventPosition position;
     private final int attachment;
 
@@ -57,20 +56,13 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
     /** The last readable number of each sender when the streams were completed; null before that. */
     private volatile @Nullable Map<Sender, Long> finalNumbers;
 
-    /** Creates the element for an event of a sender; null if the event is for other members. */
-    @FunctionalInterface
-    interface Reader<T> {
-        @Nullable
-        Event<T> read(NodeId sender, long number, Entry event);
-    }
-
     EventSubscription(
             CoreSubscriber<? super Event<T>> subscriber,
             Subscribers source,
             Store store,
             Supplier<@Nullable Senders> senders,
             LongAdder topicMissedCount,
-            Reader<T> reader,
+            EventLog.Reader<T> reader,
             EventPosition position) {
         super(subscriber, source);
         this.store = store;

@@ -1,8 +1,7 @@
-package io.fluxgossip.node.event;
+package io.fluxgossip.node.topic;
 
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
-import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.To;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.Recipients;
@@ -13,11 +12,13 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
+import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.codec.EntryCodec;
+import io.fluxgossip.node.event.EventLog;
+import io.fluxgossip.node.event.EventPosition;
 import io.fluxgossip.node.join.Joining;
-import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.protocol.context.Update;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -35,48 +36,17 @@ import reactor.core.publisher.Mono;
  * <p>Every event is replicated to all members. The names of its recipients are stored with the payload, where an empty
  * list stands for all, and a member skips the events that are not addressed to it.
  */
-public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
+public final class LocalEventTopic<K, T> extends LocalTopic<K, T> implements EventTopic<T> {
 
-    private final ReplicatedTopic topic;
-    private final EntryCodec<?, T> codec;
     private final EventLog log;
-    private final ReadyGate gate;
-    private final String ownName;
     private final Members members;
     private final Joining joining;
 
-    /**
-     * Creates the API of an event topic that is open.
-     *
-     * @param topic holds the events as entries
-     * @param gate delays a call until the topic is ready
-     * @param ownName the name of this node
-     */
-    public LocalEventTopic(
-            ReplicatedTopic topic,
-            EntryCodec<?, T> codec,
-            EventLog log,
-            ReadyGate gate,
-            String ownName,
-            Members members,
-            Joining joining) {
-        this.topic = topic;
-        this.codec = codec;
-        this.log = log;
-        this.gate = gate;
-        this.ownName = ownName;
+    public LocalEventTopic(Parts<K, T> parts, Members members, Joining joining) {
+        super(parts, parts.replica());
+        this.log = new EventLog(loop, topicWriter, refusedWrites(), codec, replica, spec().config().limits());
         this.members = members;
         this.joining = joining;
-    }
-
-    @Override
-    public ReplicatedTopic topic() {
-        return topic;
-    }
-
-    @Override
-    public String name() {
-        return topic.name();
     }
 
     private Bytes encodePayload(T payload) {
@@ -100,7 +70,7 @@ public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
             // topic is ready, and is sent anyway if that takes too long.
             boolean mustAwaitMembers = isByPredicate && !joining.hasKnownAllMembers();
             return mustAwaitMembers
-                    ? gate.runWhenOpen(sending).onErrorResume(NotReadyException.class, timedOut -> sending)
+                    ? readyGate().runWhenOpen(sending).onErrorResume(NotReadyException.class, timedOut -> sending)
                     : sending;
         });
     }
@@ -125,7 +95,7 @@ public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
 
     /** Returns whether a name is a member's. Any name may be, while this node is still discovering the members. */
     private boolean mayBeMember(String name) {
-        return !joining.hasKnownAllMembers() || members.byName(name) != null || ownName.equals(name);
+        return !joining.hasKnownAllMembers() || members.byName(name) != null || loop.id().name().equals(name);
     }
 
     @Override
@@ -178,7 +148,7 @@ public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
     /** Decodes the entry of an event; returns null if the event is addressed to other members only. */
     private @Nullable Event<T> toEvent(NodeId sender, long number, Entry entry) {
         Bytes value = Objects.requireNonNull(entry.value(), "it has not expired");
-        if (!EventCodec.isFor(ownName, value)) {
+        if (!EventCodec.isFor(loop.id().name(), value)) {
             return null;
         }
         Instant time = Instant.ofEpochMilli(entry.writtenMillis());
@@ -189,31 +159,64 @@ public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
     }
 
     @Override
-    public Mono<Void> ready() {
-        return topic.ready();
-    }
-
-    @Override
-    public int size() {
-        return topic.size();
-    }
-
-    @Override
     public Mono<Mode> switchTo(Mode mode, Scope scope) {
         return Mono.defer(() -> {
             EventLog.checkModeIsFastEnough(name(), codec.parts(), mode);
-            return topic.switchTo(mode, scope);
+            return super.switchTo(mode, scope);
         });
     }
 
-    /** Each call that opens the topic creates an instance, and the instances of one open topic are equal. */
+    // Notifications from the node, and values for meters
+
     @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof LocalEventTopic<?> events && topic.equals(events.topic);
+    public TopicInfo.Kind kind() {
+        return TopicInfo.Kind.EVENTS;
     }
 
     @Override
-    public int hashCode() {
-        return topic.hashCode();
+    public void onOpened() {
+        log.onTopicOpened(core.senders(name()));
+        super.onOpened();
+        // A subscription makes the node ask its members at once, so the topic becomes ready without a caller.
+        ready().onErrorComplete().subscribe();
+    }
+
+    @Override
+    public void onReady() {
+        super.onReady();
+        log.onTopicReady();
+    }
+
+    @Override
+    void deliver(List<Update> updates) {
+        log.onEventsChanged();
+    }
+
+    @Override
+    public void onModeSwitched(Mode newMode) {
+        super.onModeSwitched(newMode);
+        log.onModeSwitched(newMode);
+    }
+
+    @Override
+    public void completeStreams() {
+        log.completeStreams();
+        super.completeStreams();
+    }
+
+    @Override
+    public void failWaiting(Throwable reason) {
+        super.failWaiting(reason);
+        log.failWaiting(reason);
+    }
+
+    @Override
+    public int subscriberCount() {
+        return log.subscriberCount();
+    }
+
+    @Override
+    public long conflatedCount() {
+        return log.missedCount();
     }
 }

@@ -1,8 +1,6 @@
-package io.fluxgossip.node.merging;
+package io.fluxgossip.node.topic;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.MergingSpec;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
@@ -16,17 +14,13 @@ import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.member.MemberPresence;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
-import io.fluxgossip.node.topic.CellTopic;
 import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/**
- * Creates the two parts that a merging topic has in addition to its {@link CellTopic}: the {@link MergedTopic} that
- * combines the entries of all writers of a key, and the typed wrapper that the application uses.
- */
+/** Creates a {@link CellTopic}, and the {@link MergedTopic} that combines the entries of all writers of a key. */
 public final class MergingTopicFactory {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
@@ -61,30 +55,15 @@ public final class MergingTopicFactory {
                         + " and for 30 days or while more than 64 writers of a counter departed"));
     }
 
-    /**
-     * Wraps an open topic in the interface that its spec promises: that of counters, sets, siblings or merged values.
-     * The codec of the values identifies the kind.
-     */
-    @SuppressWarnings("unchecked") // the factories of TopicSpec choose the codec that matches T
-    public static <T> T wrap(MergingSpec<T> spec, CellTopic<?, ?> topic) {
-        return (T) wrapperFor(topic.codec().parts().values(), (CellTopic<Object, Object>) topic);
-    }
-
+    /** Creates the kind of merging topic that the codec of the values identifies. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the codec determines the type of the values
-    private static Object wrapperFor(Codec<?> values, CellTopic topic) {
-        if (values instanceof MergedCodecs.Elements<?> set) {
-            return new LocalSet<>(topic, new SetElements<>(set.elements()));
-        }
-        if (values instanceof MergedCodecs.Siblings<?> siblings) {
-            return new LocalSiblings<>(topic, siblings.values());
-        }
-        if (values instanceof MergedCodecs.Merged<?> merged) {
-            return withFunction(topic, merged);
-        }
-        return new LocalCounter<>(topic);
-    }
-
-    private static <K, V> LocalMerging<K, V> withFunction(CellTopic<K, V> topic, MergedCodecs.Merged<V> merged) {
-        return new LocalMerging<>(topic, merged.values(), merged.merge());
+    public static <K, V> CellTopic<K, V> create(LocalTopic.Parts<K, V> typed, KeyedTopic.Services services, MergedTopic merged) {
+        LocalTopic.Parts parts = typed;
+        return switch (Access.parts(typed.spec(), SpecParts.class).values()) {
+            case MergedCodecs.Elements set -> new LocalSet(parts, services, merged, new SetElements(set.elements()));
+            case MergedCodecs.Siblings siblings -> new LocalSiblings(parts, services, merged, siblings.values());
+            case MergedCodecs.Merged function -> new LocalMerging(parts, services, merged, function.values(), function.merge());
+            default -> new LocalCounter(parts, services, merged);
+        };
     }
 }
