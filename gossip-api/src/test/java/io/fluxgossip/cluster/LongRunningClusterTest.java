@@ -140,8 +140,7 @@ class LongRunningClusterTest {
         }
         GossipNode node = cluster.node("n1");
         for (ReplicatedTopic topic : topicsOf(node)) {
-            Replica replica =
-                    ((LocalTopic<?, ?>) topic).replica();
+            Replica replica = ((LocalTopic<?, ?>) topic).replica();
             costs.merge("entries", (long) replica.entryCount(), Long::sum);
             costs.merge("bytes of entries", replica.bytes(), Long::sum);
             costs.merge("watermarks", (long) replica.digest().watermarks().size(), Long::sum);

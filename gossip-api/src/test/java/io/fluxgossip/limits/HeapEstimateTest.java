@@ -142,8 +142,7 @@ class HeapEstimateTest {
             LongSupplier heap = count < WARM_UP_VALUES ? LiveHeap::used : LiveHeap::bytes;
             long before = heap.getAsLong();
             IntStream.range(0, count).forEach(i -> write.apply(topic, i).block());
-            LocalTopic<?, ?> local =
-                    (LocalTopic<?, ?>) topic;
+            LocalTopic<?, ?> local = (LocalTopic<?, ?>) topic;
             previous = new WeakReference<>(local.replica());
             long estimate = local.replica().capacity().occupancy().heapBytes();
             String label = kind.equals("warm-up") ? "ignored " : "ratio ";

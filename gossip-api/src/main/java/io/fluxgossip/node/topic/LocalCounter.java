@@ -13,8 +13,8 @@ import reactor.core.publisher.Mono;
 final class LocalCounter<K> extends CellTopic<K, Long> implements CounterTopic<K> {
 
     LocalCounter(Parts<K, Long> parts, Services services, MergedTopic merged) {
- super(parts, services, merged);
-}
+        super(parts, services, merged);
+    }
 
     @Override
     public Mono<Version> add(K key, long delta) {

@@ -44,7 +44,13 @@ public final class LocalEventTopic<K, T> extends LocalTopic<K, T> implements Eve
 
     public LocalEventTopic(Parts<K, T> parts, Members members, Joining joining) {
         super(parts, parts.replica());
-        this.log = new EventLog(loop, topicWriter, refusedWrites(), codec, replica, spec().config().limits());
+        this.log = new EventLog(
+                loop,
+                topicWriter,
+                refusedWrites(),
+                codec,
+                replica,
+                spec().config().limits());
         this.members = members;
         this.joining = joining;
     }
@@ -95,7 +101,9 @@ public final class LocalEventTopic<K, T> extends LocalTopic<K, T> implements Eve
 
     /** Returns whether a name is a member's. Any name may be, while this node is still discovering the members. */
     private boolean mayBeMember(String name) {
-        return !joining.hasKnownAllMembers() || members.byName(name) != null || loop.id().name().equals(name);
+        return !joining.hasKnownAllMembers()
+                || members.byName(name) != null
+                || loop.id().name().equals(name);
     }
 
     @Override

@@ -18,15 +18,15 @@ import reactor.core.publisher.Mono;
 final class LocalMerging<K, V> extends CellTopic<K, V> implements MergingTopic<K, V> {
 
     /** The codec of a single value. */
-private final Codec<V> values;
+    private final Codec<V> values;
 
-private final BinaryOperator<V> merge;
+    private final BinaryOperator<V> merge;
 
     LocalMerging(Parts<K, V> parts, Services services, MergedTopic merged, Codec<V> values, BinaryOperator<V> merge) {
- super(parts, services, merged);
-this.values = values;
-this.merge = merge;
-}
+        super(parts, services, merged);
+        this.values = values;
+        this.merge = merge;
+    }
 
     @Override
     public Mono<Version> merge(K key, V value) {

@@ -19,12 +19,12 @@ import reactor.core.publisher.Mono;
 final class LocalSet<K, E> extends CellTopic<K, Set<E>> implements SetTopic<K, E> {
 
     /** Finds the bytes of single elements. */
-private final SetElements<E> elements;
+    private final SetElements<E> elements;
 
     LocalSet(Parts<K, Set<E>> parts, Services services, MergedTopic merged, SetElements<E> elements) {
- super(parts, services, merged);
-this.elements = elements;
-}
+        super(parts, services, merged);
+        this.elements = elements;
+    }
 
     private Bytes encode(E element) {
         return codec.encode("element", elements.codec(), element);
@@ -41,8 +41,8 @@ this.elements = elements;
 
     @Override
     public Mono<Version> remove(K key, E element) {
-        return Flux.defer(() -> Flux.fromIterable(
-                        formsOf(codec.encodeKey(key), element).toList()))
+        return Flux.defer(() ->
+                        Flux.fromIterable(formsOf(codec.encodeKey(key), element).toList()))
                 .flatMapSequential(form -> removeElement(key, () -> form))
                 .takeLast(1)
                 .singleOrEmpty();

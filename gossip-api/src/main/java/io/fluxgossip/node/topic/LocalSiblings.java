@@ -18,12 +18,12 @@ import reactor.core.publisher.Mono;
 final class LocalSiblings<K, V> extends CellTopic<K, List<V>> implements SiblingsTopic<K, V> {
 
     /** The codec of a single sibling. */
-private final Codec<V> values;
+    private final Codec<V> values;
 
     LocalSiblings(Parts<K, List<V>> parts, Services services, MergedTopic merged, Codec<V> values) {
- super(parts, services, merged);
-this.values = values;
-}
+        super(parts, services, merged);
+        this.values = values;
+    }
 
     private Bytes encode(V value) {
         return codec.encode("value", values, value);
@@ -37,9 +37,9 @@ this.values = values;
     @Override
     public Mono<Version> update(K key, Function<List<V>, @Nullable V> change) {
         return update(
-                        key,
-                        values,
-                        siblings -> change.apply(siblings == null ? List.of() : siblings),
-                        siblings -> siblings.size() == 1 ? siblings.getFirst() : null);
+                key,
+                values,
+                siblings -> change.apply(siblings == null ? List.of() : siblings),
+                siblings -> siblings.size() == 1 ? siblings.getFirst() : null);
     }
 }

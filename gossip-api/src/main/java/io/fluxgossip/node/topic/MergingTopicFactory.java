@@ -57,12 +57,14 @@ public final class MergingTopicFactory {
 
     /** Creates the kind of merging topic that the codec of the values identifies. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the codec determines the type of the values
-    public static <K, V> CellTopic<K, V> create(LocalTopic.Parts<K, V> typed, KeyedTopic.Services services, MergedTopic merged) {
+    public static <K, V> CellTopic<K, V> create(
+            LocalTopic.Parts<K, V> typed, KeyedTopic.Services services, MergedTopic merged) {
         LocalTopic.Parts parts = typed;
         return switch (Access.parts(typed.spec(), SpecParts.class).values()) {
             case MergedCodecs.Elements set -> new LocalSet(parts, services, merged, new SetElements(set.elements()));
             case MergedCodecs.Siblings siblings -> new LocalSiblings(parts, services, merged, siblings.values());
-            case MergedCodecs.Merged function -> new LocalMerging(parts, services, merged, function.values(), function.merge());
+            case MergedCodecs.Merged function ->
+                new LocalMerging(parts, services, merged, function.values(), function.merge());
             default -> new LocalCounter(parts, services, merged);
         };
     }
