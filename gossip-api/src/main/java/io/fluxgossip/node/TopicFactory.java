@@ -26,6 +26,7 @@ import io.fluxgossip.node.topic.MergingTopicFactory;
 import io.fluxgossip.node.topic.OwnershipGuard;
 import io.fluxgossip.node.topic.PropagationTimers;
 import io.fluxgossip.node.topic.StalenessFeed;
+import io.fluxgossip.node.topic.StateConfirmations;
 import io.fluxgossip.node.topic.ValueTopic;
 import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
@@ -76,8 +77,9 @@ record TopicFactory(
         RefusedWrites refusals = new RefusedWrites(loop, spec.name(), replica.capacity());
         TopicWriter topicWriter = pipeline.createWriter(
                 spec.name(), gate, refusals, mayBeHeldBack && settings.isStrict(), journalBarrier);
-        WriteReceipts receipts =
-                new WriteReceipts(loop, core, waits, topicWriter, members, joining, connections, spec.name());
+        StateConfirmations confirmations = new StateConfirmations(loop, waits, topicWriter, members, spec.name());
+        WriteReceipts receipts = new WriteReceipts(
+                loop, core, waits, topicWriter, members, joining, connections, confirmations, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);
         replica.setOtherKindListener(foreign::onRefused);
         LocalTopic.Parts<K, V> parts = new LocalTopic.Parts<>(
@@ -90,7 +92,7 @@ record TopicFactory(
                 topicWriter,
                 new LocalTopic.Lifecycle(content, gate, mayBeHeldBack, leave),
                 receipts,
-                new AgreementFeed(loop, core, topicWriter, spec.name(), joining, receipts.stateConfirmations()));
+                new AgreementFeed(loop, core, topicWriter, spec.name(), joining, confirmations));
         // An event topic has the meters too, although it records nothing in them.
         PropagationTimers timers =
                 PropagationTimers.create(loop, receipts, meter -> meters.registerTimer(meter, spec.name()));
@@ -98,13 +100,7 @@ record TopicFactory(
             return new LocalEventTopic<>(parts, members, joining);
         }
         StalenessFeed staleness = new StalenessFeed(
-                loop,
-                waits,
-                members,
-                health,
-                receipts.stateConfirmations(),
-                spec.name(),
-                feed -> meters.register(spec.name(), feed));
+                loop, waits, members, health, confirmations, spec.name(), feed -> meters.register(spec.name(), feed));
         KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
         MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, settings, members, foreign);
         // A replica that is still being read has cells that later records delete.

@@ -39,44 +39,19 @@ import reactor.core.publisher.Mono;
  * {@link Topic#whenHeldBy} until enough members do, and {@link Topic#explain} reports why members do not. The core does
  * the waiting; this class builds the results and errors. Any thread may call it.
  */
-public final class WriteReceipts {
+public record WriteReceipts(
+        Loop loop,
+        GossipCore core,
+        Waits waits,
+        TopicWriter topicWriter,
+        Members members,
+        Joining joining,
+        Connections connections,
+        StateConfirmations stateConfirmations,
+        String topic) {
 
     /** Time after which {@link #explain} treats a member as not answering. */
     private static final long ANSWER_MILLIS = 1_000;
-
-    private final Loop loop;
-    private final GossipCore core;
-    private final Waits waits;
-    private final TopicWriter topicWriter;
-    private final Members members;
-    private final Joining joining;
-    private final Connections connections;
-    private final StateConfirmations stateConfirmations;
-    private final String topic;
-
-    public WriteReceipts(
-            Loop loop,
-            GossipCore core,
-            Waits waits,
-            TopicWriter topicWriter,
-            Members members,
-            Joining joining,
-            Connections connections,
-            String topic) {
-        this.loop = loop;
-        this.core = core;
-        this.waits = waits;
-        this.topicWriter = topicWriter;
-        this.members = members;
-        this.joining = joining;
-        this.connections = connections;
-        this.stateConfirmations = new StateConfirmations(loop, waits, topicWriter, members, topic);
-        this.topic = topic;
-    }
-
-    public StateConfirmations stateConfirmations() {
-        return stateConfirmations;
-    }
 
     /** Emits the version when this node holds the write or a newer one to its key, even if the node is closed. */
     Mono<Version> await(Version version) {

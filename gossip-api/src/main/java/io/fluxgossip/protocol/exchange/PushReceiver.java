@@ -17,34 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@code sync} is null if the connection has closed since the message arrived. Entries are still applied then.
  */
-public final class PushReceiver {
-
-    private final CoreContext context;
-    private final Topics topics;
-    private final PushScheduler pushScheduler;
-    private final DivergenceRepairs repairs;
-    private final RunApplier runs;
-    private final HolderReports holders;
-    private final PeerSyncs syncs;
-    private final Sources sources;
-
-    public PushReceiver(
-            CoreContext context,
-            Topics topics,
-            PushScheduler pushScheduler,
-            DivergenceRepairs repairs,
-            RunApplier runs,
-            HolderReports holders,
-            PeerSyncs syncs) {
-        this.syncs = syncs;
-        this.sources = syncs.sources();
-        this.holders = holders;
-        this.context = context;
-        this.topics = topics;
-        this.pushScheduler = pushScheduler;
-        this.repairs = repairs;
-        this.runs = runs;
-    }
+public record PushReceiver(
+        CoreContext context,
+        Topics topics,
+        PushScheduler pushScheduler,
+        DivergenceRepairs repairs,
+        RunApplier runs,
+        HolderReports holders,
+        PeerSyncs syncs) {
 
     void onPush(NodeId peer, @Nullable PeerSync sync, Message.Push push) {
         context.count(Counter.PUSHES_RECEIVED, 1);
@@ -54,7 +34,7 @@ public final class PushReceiver {
             return;
         }
         holders.doubtIfLacking(peer, topic);
-        if (sync != null && sources.onPush(sync, topic, push.delta())) {
+        if (sync != null && syncs.sources().onPush(sync, topic, push.delta())) {
             pushScheduler.strategyOf(topic).onSecondSource(peer);
         }
         List<Run> duplicates = runs.applyPush(topic, push, peer, sync != null);
@@ -82,7 +62,7 @@ public final class PushReceiver {
         return push.delta().runs().stream().anyMatch(run -> topic.replica().watermark(run.origin()) < run.upTo())
                 && (topic.replica().hasRefusedWrites()
                         || !topic.mayWrite(sync.peer())
-                        || !sources.isAvailableTo(topic.name(), sync));
+                        || !syncs.sources().isAvailableTo(topic.name(), sync));
     }
 
     void onAnnounce(NodeId peer, @Nullable PeerSync sync, Message.Announce announce) {
@@ -91,7 +71,7 @@ public final class PushReceiver {
             holders.deny(peer, announce.topic());
         } else if (sync != null) {
             holders.doubtIfLacking(peer, topic);
-            sources.onAnnouncement(sync, announce);
+            syncs.sources().onAnnouncement(sync, announce);
             pushScheduler.onAnnouncement(topic, announce, sync.link());
         }
     }

@@ -22,24 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The peer describes what it lacks in one of three ways: by a digest ({@link #writesAfter}), by a Bloom filter of
  * what it holds ({@link #writesMissingFrom}), or by a list of versions ({@link #writesWithVersions}). A digest has a
  * <i>watermark</i> for each origin, which is the timestamp up to which all writes of that origin are held.
+ *
+ * @param histories a live view of the histories of all origins in the replica's digest
+ * @param historyForSending finds the history of an origin, even of one that has left the digest; returns null if
+ *     the origin is unknown
  */
-public final class DeltaBuilder {
-
-    private final NavigableMap<NodeId, History> histories;
-    private final Function<NodeId, @Nullable History> historyForSending;
-
-    /**
-     * Creates a builder for one replica.
-     *
-     * @param histories a live view of the histories of all origins in the replica's digest
-     * @param historyForSending finds the history of an origin, even of one that has left the digest; returns null if
-     *     the origin is unknown
-     */
-    public DeltaBuilder(
-            NavigableMap<NodeId, History> histories, Function<NodeId, @Nullable History> historyForSending) {
-        this.histories = histories;
-        this.historyForSending = historyForSending;
-    }
+public record DeltaBuilder(
+        NavigableMap<NodeId, History> histories, Function<NodeId, @Nullable History> historyForSending) {
 
     /**
      * The part of the requested writes that fits a budget.
