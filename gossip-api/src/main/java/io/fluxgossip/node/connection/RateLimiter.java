@@ -2,6 +2,7 @@ package io.fluxgossip.node.connection;
 
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.transport.internal.TokenBucket;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -9,9 +10,6 @@ import reactor.core.publisher.MonoSink;
 /**
  * Limits the rate at which this node answers the requests of one peer, with a token bucket. If several requests arrive
  * while the bucket is empty, only the newest waits, since it describes best what the peer lacks.
- *
- * <p>Instead of a number of tokens, the limiter stores the time at which the bucket will be full again. Each request
- * moves that time ahead by the interval of one token.
  */
 public final class RateLimiter {
 
@@ -25,9 +23,7 @@ public final class RateLimiter {
 
     private final Loop loop;
     private final String peer;
-
-    /** The time at which the bucket is full if no more tokens are taken; in the past if it is full already. */
-    private long fullAtMillis;
+    private final TokenBucket tokens;
 
     /** The request that waits for the next token; null if there is none. */
     private @Nullable MonoSink<Void> waitingRequest;
@@ -35,6 +31,7 @@ public final class RateLimiter {
     RateLimiter(Loop loop, String peer) {
         this.loop = loop;
         this.peer = peer;
+        this.tokens = new TokenBucket(BURST, MILLIS_PER_TOKEN, loop.now());
     }
 
     /**
@@ -43,15 +40,15 @@ public final class RateLimiter {
      */
     Mono<Void> acquire() {
         return Mono.create(sink -> loop.background().submit(() -> {
-            if (waitingRequest == null && hasToken()) {
-                takeToken();
+            if (waitingRequest == null && tokens.take(loop.now())) {
                 sink.success();
                 return;
             }
             MonoSink<Void> older = waitingRequest;
             waitingRequest = sink;
             if (older == null) {
-                loop.schedule(() -> loop.background().submit(this::admitWaitingRequest), millisUntilToken());
+                loop.schedule(
+                        () -> loop.background().submit(this::admitWaitingRequest), tokens.timeUntilToken(loop.now()));
             } else {
                 older.error(new OverloadedException("more than " + REQUESTS_PER_SECOND
                         + " requests per second came from " + peer + "; only the newest of them waits"));
@@ -63,27 +60,8 @@ public final class RateLimiter {
         MonoSink<Void> request = waitingRequest;
         waitingRequest = null;
         if (request != null) {
-            takeToken();
+            tokens.take(loop.now());
             request.success();
         }
-    }
-
-    private boolean hasToken() {
-        return millisUntilToken() == 0;
-    }
-
-    private void takeToken() {
-        assert loop.isWithin();
-        fullAtMillis = Math.max(fullAtMillis, loop.now()) + MILLIS_PER_TOKEN;
-    }
-
-    /**
-     * Returns the time until a token is available; 0 if one is. The first line limits the debt to one bucket, so that a
-     * clock that was set back does not make a peer wait for the length of that step.
-     */
-    private long millisUntilToken() {
-        assert loop.isWithin();
-        fullAtMillis = Math.min(fullAtMillis, loop.now() + BURST * MILLIS_PER_TOKEN);
-        return Math.max(0, fullAtMillis - loop.now() - (BURST - 1) * MILLIS_PER_TOKEN);
     }
 }

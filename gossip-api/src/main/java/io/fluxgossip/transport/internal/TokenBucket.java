@@ -12,7 +12,7 @@ public final class TokenBucket {
     private long full;
 
     /**
-     * A full one.
+     * Creates a full bucket.
      *
      * @param tokenTime until the next token comes, in units of {@code now}: milliseconds, nanoseconds
      * @param now by a clock that is not set
@@ -29,5 +29,10 @@ public final class TokenBucket {
         boolean isThere = next - now <= capacity;
         full = isThere ? next : full;
         return isThere;
+    }
+
+    /** Returns the time until there is a token; 0 if there is one. */
+    public synchronized long timeUntilToken(long now) {
+        return Math.max(0, full - now + tokenTime - capacity);
     }
 }
