@@ -4,7 +4,6 @@ import io.fluxgossip.model.StorageException;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.storage.Storage;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Passes calls to a journal, and notices when it hangs. An exception that a call throws becomes its error. */
-public final class WatchedJournal implements Storage.Journal {
+public final class WatchedJournal {
 
     /** Time without the end of any call, while one is waiting, after which the storage counts as failing. */
     static final Duration HANG = Duration.ofSeconds(30);
@@ -78,42 +77,26 @@ public final class WatchedJournal implements Storage.Journal {
         }
     }
 
-    @Override
-    public Flux<Storage.Entry> records() {
-        return watched(journal::records);
-    }
-
-    @Override
     public Flux<Storage.Entry> records(String topic) {
         return watched(() -> journal.records(topic));
     }
 
-    @Override
     public Mono<Integer> append(Storage.JournalRecord record, boolean forced) {
         return watched(() -> journal.append(record, forced)).singleOrEmpty();
     }
 
-    @Override
     public Mono<Void> forget(String topic, long olderThan) {
         return watched(() -> journal.forget(topic, olderThan)).then();
     }
 
-    @Override
     public boolean hasRoom() {
         return journal.hasRoom();
     }
 
-    @Override
-    public Optional<String> loss() {
-        return journal.loss();
-    }
-
-    @Override
     public Mono<Void> markRefilled() {
         return watched(journal::markRefilled).then();
     }
 
-    @Override
     public Mono<Void> close() {
         return watched(journal::close).then();
     }

@@ -41,11 +41,6 @@ record LoadingStore(JournalContent content, Replica empty) implements Store {
     }
 
     @Override
-    public Iterable<Entry> liveEntries() {
-        return visible().liveEntries();
-    }
-
-    @Override
     public StoreSnapshot<Bytes, Entry> snapshot() {
         return visible().snapshot();
     }

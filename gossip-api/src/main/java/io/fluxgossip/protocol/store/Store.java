@@ -29,12 +29,6 @@ public interface Store {
     /** Returns the number of deleted or expired keys that are still remembered. */
     int tombstones();
 
-    /**
-     * Returns a snapshot of the entries that have a visible value. Call this within the node's loop; any thread may
-     * read the result later.
-     */
-    Iterable<Entry> liveEntries();
-
     /** Returns a snapshot of all entries, for change streams. Call this within the node's loop. */
     StoreSnapshot<Bytes, Entry> snapshot();
 }

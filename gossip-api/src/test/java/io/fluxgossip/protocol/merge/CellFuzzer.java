@@ -9,6 +9,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Fuzz target: the cells of a merging topic are reported as malformed, or are merged, cleaned up and overwritten. */
 public final class CellFuzzer implements WriterPresence {
@@ -41,7 +42,10 @@ public final class CellFuzzer implements WriterPresence {
             Entry cell = new Entry(cellKey, input[at] < 0 ? null : value, new Version(at, new NodeId("n" + writer, 1)));
             topic.onCellsChanged(List.of(Update.of(cell, null)));
         }
-        topic.store().liveEntries().forEach(Entry::value);
+        topic.store()
+                .keys()
+                .forEachRemaining(
+                        key -> Stream.ofNullable(topic.store().get(key)).forEach(Entry::value));
         for (int week = 0; week < 3; week++) {
             topic.collectCleanupWrites(NOW + week * WEEK_MILLIS, 1_000);
             topic.takeCellsToExpire();
