@@ -40,19 +40,15 @@ public final class JvmHeap {
          */
         static long allocatedBytes(long bytes) {
             if (IS_G1) {
-                long region = clamp(2 * Long.highestOneBit(HEAP_BYTES / 2_048 - 1), MIB);
+                long region = Math.clamp(2 * Long.highestOneBit(HEAP_BYTES / 2_048 - 1), MIB, 32 * MIB);
                 return bytes < region / 2 ? bytes : roundUp(bytes, region);
             }
-            long mediumPage = clamp(Long.highestOneBit(HEAP_BYTES / 32), 2 * MIB);
+            long mediumPage = Math.clamp(Long.highestOneBit(HEAP_BYTES / 32), 2 * MIB, 32 * MIB);
             return IS_Z && bytes > mediumPage / 8 ? roundUp(bytes, 2 * MIB) : bytes;
         }
 
-        private static long clamp(long bytes, long least) {
-            return Math.max(least, Math.min(32 * MIB, bytes));
-        }
-
         private static long roundUp(long bytes, long unit) {
-            return (bytes + unit - 1) / unit * unit;
+            return Math.ceilDiv(bytes, unit) * unit;
         }
     }
 }

@@ -32,12 +32,6 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable,
     private final transient HashTrie<Integer, Object[]> byHash;
     private final transient int size;
 
-    /** Receives a key whose value differs between two maps. Null stands for no value. */
-    @FunctionalInterface
-    public interface DifferenceConsumer<K, V> {
-        void accept(K key, @Nullable V before, @Nullable V after);
-    }
-
     private Rows(HashTrie<Integer, Object[]> byHash, int size) {
         this.byHash = byHash;
         this.size = size;
@@ -111,7 +105,7 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable,
     }
 
     /** Passes each row that was added, removed, or has another content than in an earlier map to the consumer. */
-    public void forEachChangeSince(Rows<K, V> earlier, DifferenceConsumer<K, V> consumer) {
+    public void forEachChangeSince(Rows<K, V> earlier, HashTrie.ChangeConsumer<K, V> consumer) {
         forEachReplacedSince(earlier, (key, before, after) -> {
             if (!SameContent.test(before, after)) {
                 consumer.accept(key, before, after);
@@ -120,7 +114,7 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable,
     }
 
     /** Passes each row whose value is another object than in an earlier map to the consumer. */
-    private void forEachReplacedSince(Rows<K, V> earlier, DifferenceConsumer<K, V> consumer) {
+    private void forEachReplacedSince(Rows<K, V> earlier, HashTrie.ChangeConsumer<K, V> consumer) {
         earlier.byHash.forEachChange(
                 byHash,
                 (hash, old, current) -> compare(
@@ -129,7 +123,7 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable,
                         consumer));
     }
 
-    private void compare(Object[] old, Object[] current, DifferenceConsumer<K, V> consumer) {
+    private void compare(Object[] old, Object[] current, HashTrie.ChangeConsumer<K, V> consumer) {
         int keptRows = 0;
         for (int index = 0; index < old.length; index += 2) {
             V after = valueAt(current, indexOf(current, old[index], 2 * keptRows));

@@ -8,8 +8,8 @@ import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.node.stream.SubscribersByKey;
-import io.fluxgossip.node.view.KeySource;
 import io.fluxgossip.node.view.NumberedState;
+import io.fluxgossip.node.view.Query;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.store.Store;
@@ -54,9 +54,9 @@ final class KeyViews<K, V> {
     }
 
     /** Returns empty if the key can only be found by decoding all keys; see {@link EntryCodec#soleEncodingOf}. */
-    Optional<KeySource<V>> sourceOf(K key) {
+    Optional<Query<Optional<V>>> sourceOf(K key) {
         return Optional.ofNullable(codec.soleEncodingOf(key))
-                .map(bytes -> new KeySource<>(
+                .map(bytes -> new Query.Source<>(
                         List.of(this, bytes), start.flatMapMany(started -> values(bytes)), refresh(bytes)));
     }
 

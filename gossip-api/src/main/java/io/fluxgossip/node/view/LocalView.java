@@ -45,7 +45,7 @@ public final class LocalView<K, V> implements View<K, V> {
     private final Function<K, Bytes> keyEncoder;
 
     /** Returns the source for a single key, if that can be read without computing all rows. */
-    private final Function<K, Optional<KeySource<V>>> keySources;
+    private final Function<K, Optional<Query<Optional<V>>>> keySources;
 
     /** Creates a view whose keys are groups, which no topic has encoded. */
     private LocalView(ViewEngine engine, Query<Rows<K, V>> rows) {
@@ -60,7 +60,7 @@ public final class LocalView<K, V> implements View<K, V> {
             ViewEngine engine,
             Query<Rows<K, V>> rows,
             Function<K, Bytes> keyEncoder,
-            Function<K, Optional<KeySource<V>>> keySources) {
+            Function<K, Optional<Query<Optional<V>>>> keySources) {
         this.keySources = keySources;
         this.keyEncoder = keyEncoder;
         this.engine = engine;
@@ -80,7 +80,7 @@ public final class LocalView<K, V> implements View<K, V> {
     /**
      * Returns this view with a cheaper way to read single keys. Views that operators derive from it do not have that.
      */
-    public View<K, V> withKeySources(Function<K, Optional<KeySource<V>>> sources) {
+    public View<K, V> withKeySources(Function<K, Optional<Query<Optional<V>>>> sources) {
         return new LocalView<>(engine, query, keyEncoder, sources);
     }
 
@@ -315,11 +315,7 @@ public final class LocalView<K, V> implements View<K, V> {
     @Override
     public Flux<Optional<V>> value(K key) {
         Query<Optional<V>> ofAllRows = select(query, key, value -> value);
-        return Flux.defer(() -> engine.distinctResults(keySources
-                .apply(key)
-                .<Query<Optional<V>>>map(
-                        source -> new Query.Source<>(source.identity(), source.values(), source.minFirstNumber()))
-                .orElse(ofAllRows)));
+        return Flux.defer(() -> engine.distinctResults(keySources.apply(key).orElse(ofAllRows)));
     }
 
     @Override

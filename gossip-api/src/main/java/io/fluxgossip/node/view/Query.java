@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
  *
  * @param <T> the type of the result
  */
-sealed interface Query<T> {
+public sealed interface Query<T> {
 
     /**
      * Returns the key under which the engine shares the computation: queries with equal identities are computed once.

@@ -4,6 +4,7 @@ import io.fluxgossip.View;
 import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.model.ViewException;
 import io.fluxgossip.node.stream.Rows;
+import io.fluxgossip.protocol.table.HashTrie;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class RowChanges<K, V> {
     }
 
     /** Moves on to the input's present result, and reports each row that differs from the previous result. */
-    void advance(Query.Inputs inputs, Rows.DifferenceConsumer<K, V> onChange) {
+    void advance(Query.Inputs inputs, HashTrie.ChangeConsumer<K, V> onChange) {
         Rows<K, V> earlier = rows;
         rows = inputs.rowsAt(inputIndex);
         rows.forEachChangeSince(
