@@ -35,7 +35,7 @@ class BecomingAMemberTest {
 
     /** Receives an exchange from the seed that reports the member as alive. */
     private List<Effect> receiveReportOf(MemberState member) {
-        PiggybackedUpdates memberUpdates = new PiggybackedUpdates(1, 2, List.of(member), List.of());
+        PiggybackedUpdates memberUpdates = new PiggybackedUpdates(1, 2, List.of(member));
         return core.answer(NOW, seed.member(), new Message.Exchange(List.of(), Summary.NONE, memberUpdates))
                 .effects();
     }
@@ -76,7 +76,7 @@ class BecomingAMemberTest {
 
     @Test
     void memberReportedInAnAnswerIsDialled() {
-        PiggybackedUpdates memberUpdates = new PiggybackedUpdates(1, 2, List.of(other), List.of());
+        PiggybackedUpdates memberUpdates = new PiggybackedUpdates(1, 2, List.of(other));
         assertThat(core.receive(NOW, seed.member(), new Message.Answer(List.of(), false, memberUpdates)))
                 .contains(new Effect.Connect(other.member(), "o:1"));
     }

@@ -58,7 +58,7 @@ class DownloadTest {
     @MethodSource("badStreams")
     void stateIsRequestedAgainAfterFaultyStream(Function<String, Flux<Message.Piece>> stream) {
         PiggybackedUpdates member =
-                new PiggybackedUpdates(0, 1, List.of(MemberState.of(ScriptedPeer.ID, "puppet:1", Map.of())), List.of());
+                new PiggybackedUpdates(0, 1, List.of(MemberState.of(ScriptedPeer.ID, "puppet:1", Map.of())));
         peer.answers = exchange -> Mono.just(new Message.Answer(
                 exchange.requests().stream().map(DownloadTest::response).toList(), false, member));
         peer.pieces = request -> {

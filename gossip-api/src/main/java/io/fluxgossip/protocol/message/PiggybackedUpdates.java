@@ -21,12 +21,7 @@ public record PiggybackedUpdates(
 
     /** Creates updates without heartbeats and absences. */
     public PiggybackedUpdates(long fingerprint, int size, List<MemberState> news) {
-        this(fingerprint, size, news, List.of());
-    }
-
-    /** Creates updates without absences. */
-    public PiggybackedUpdates(long fingerprint, int size, List<MemberState> news, List<Beat> beats) {
-        this(fingerprint, size, news, beats, List.of());
+        this(fingerprint, size, news, List.of(), List.of());
     }
 
     public PiggybackedUpdates {

@@ -23,8 +23,8 @@ class HeartbeatsTest {
 
     private void beat(String name, long count) {
         List<Beat> beats = List.of(new Beat(MembershipFixture.id(name), count));
-        node.input(
-                () -> node.membership.merge(MembershipFixture.id("b"), new PiggybackedUpdates(1, 1, List.of(), beats)));
+        node.input(() -> node.membership.merge(
+                MembershipFixture.id("b"), new PiggybackedUpdates(1, 1, List.of(), beats, List.of())));
     }
 
     private List<Beat> beatsSentTo(String to) {
@@ -71,8 +71,8 @@ class HeartbeatsTest {
         List<Beat> beats = IntStream.range(0, 150)
                 .mapToObj(i -> new Beat(MembershipFixture.id("m" + i), 1))
                 .toList();
-        large.input(() ->
-                large.membership.merge(MembershipFixture.id("m1"), new PiggybackedUpdates(1, 1, List.of(), beats)));
+        large.input(() -> large.membership.merge(
+                MembershipFixture.id("m1"), new PiggybackedUpdates(1, 1, List.of(), beats, List.of())));
         Set<Beat> sent = new HashSet<>();
         for (int i = 0; i < 3; i++) {
             List<Beat> next =

@@ -105,19 +105,21 @@ class MemberTableTest {
             table.merge(all[i], 0);
             another.merge(all[all.length - 1 - i], 0);
         }
-        assertThat(table.fingerprint()).isEqualTo(another.fingerprint()).isNotZero();
+        assertThat(table.fingerprintFor(null))
+                .isEqualTo(another.fingerprintFor(null))
+                .isNotZero();
         another.merge(memberState("c", MemberStatus.ALIVE, 1, OTHER), 0);
-        assertThat(table.fingerprint()).isNotEqualTo(another.fingerprint());
+        assertThat(table.fingerprintFor(null)).isNotEqualTo(another.fingerprintFor(null));
     }
 
     @Test
     void forgottenMemberIsRemovedFromFingerprintAndTotals() {
         merge(memberState("a", MemberStatus.ALIVE, 0, OTHER));
-        long before = table.fingerprint();
+        long before = table.fingerprintFor(null);
         merge(memberState("b", MemberStatus.ALIVE, 0, OTHER));
         table.markStranger(new NodeId("b", 1));
         table.forget(known("b"));
-        assertThat(table.fingerprint()).isEqualTo(before);
+        assertThat(table.fingerprintFor(null)).isEqualTo(before);
         assertThat(table.presentCount()).isOne();
         assertThat(table.strangerCount()).isZero();
         assertThat(table.getByName("b")).isNull();
@@ -132,7 +134,8 @@ class MemberTableTest {
         assertThat(table.absent()).containsExactly(known("a"));
         assertThat(table.presentCount()).isOne();
         assertThat(table.presentIds()).containsExactly(new NodeId("b", 1));
-        assertThat(table.fingerprint()).isEqualTo(MemberTable.hash(known("b").memberState()));
+        assertThat(table.fingerprintFor(null))
+                .isEqualTo(MemberTable.hash(known("b").memberState()));
     }
 
     @Test

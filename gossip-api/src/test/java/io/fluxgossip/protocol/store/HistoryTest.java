@@ -7,6 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Budget;
+import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.table.VersionFilter;
@@ -70,7 +71,8 @@ class HistoryTest {
         Run all = history.readSegment(0, 3, new Budget(NO_LIMIT, size));
         assertThat(all).isEqualTo(run(0, 3, 1, 2, 3));
         Run none = history.readSegment(0, 3, new Budget(NO_LIMIT, size - 1));
-        assertThat(none).isEqualTo(new Run(ORIGIN, 0, 3, List.of(), List.of(), 0, List.of(1L, 2L, 3L)));
+        assertThat(none)
+                .isEqualTo(new Run(ORIGIN, 0, 3, List.of(), List.of(), 0, List.of(1L, 2L, 3L), Dropped.NOTHING, 0));
     }
 
     @Test

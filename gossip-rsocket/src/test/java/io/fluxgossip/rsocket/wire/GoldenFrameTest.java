@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.DormantTombstone;
+import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
@@ -123,7 +124,8 @@ class GoldenFrameTest {
 
     @Test
     void pushWithOversizedEntryOmitted() {
-        Run run = new Run(ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), List.of(), 0, List.of(258L));
+        Run run = new Run(
+                ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), List.of(), 0, List.of(258L), Dropped.NOTHING, 0);
         golden(
                 new Tell(new Push("t", Delta.of(run))),
                 "0a2d 0a0174 1228" + ANN_HEX + "2a08 0a016b 120176 1801" + "4208 0201000000000000");

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Every kind of frame that can be written, with the number of its field in the envelope. */
 enum Kind {
@@ -78,7 +79,7 @@ enum Kind {
                         any.clock(),
                         any.flag()
                                 ? null
-                                : withSomeMarked(new TopicList(
+                                : withSomeMarked(
                                         any.list(() -> new TopicInfo(
                                                 any.topic(),
                                                 List.of(TopicInfo.Kind.values()).get(any.index() % 5),
@@ -91,7 +92,7 @@ enum Kind {
                                         any.flag()
                                                 ? null
                                                 : any.list(
-                                                        () -> new TopicList.Failure(any.memberState(), any.number())))),
+                                                        () -> new TopicList.Failure(any.memberState(), any.number()))),
                         any.list(any::topic),
                         List.of(TopicState.values()).get(any.index() % 3)));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
@@ -143,12 +144,12 @@ enum Kind {
         };
     }
 
-    private static TopicList withSomeMarked(TopicList list) {
-        return new TopicList(list.topics(), list.failed(), namesOfEvery(2, list), namesOfEvery(3, list));
+    private static TopicList withSomeMarked(List<TopicInfo> topics, @Nullable List<TopicList.Failure> failed) {
+        return new TopicList(topics, failed, namesOfEvery(2, topics), namesOfEvery(3, topics));
     }
 
-    private static Set<String> namesOfEvery(int divisor, TopicList list) {
-        return list.topics().stream()
+    private static Set<String> namesOfEvery(int divisor, List<TopicInfo> topics) {
+        return topics.stream()
                 .filter(topic -> topic.keys() % divisor == 0)
                 .map(TopicInfo::name)
                 .collect(Collectors.toSet());

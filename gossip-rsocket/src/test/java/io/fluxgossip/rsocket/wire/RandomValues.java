@@ -271,7 +271,15 @@ final class RandomValues {
         }
         long upTo = flag() ? last : later(last);
         return new Run(
-                origin, after, upTo, entries, deleted(after, upTo), gcWatermark(), oversized(after, upTo), dropped());
+                origin,
+                after,
+                upTo,
+                entries,
+                deleted(after, upTo),
+                gcWatermark(),
+                oversized(after, upTo),
+                dropped(),
+                flag() ? upTo : later(upTo));
     }
 
     private Dropped dropped() {
