@@ -1,8 +1,8 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.NodeId;
-import java.util.ArrayList;
-import java.util.List;
+import io.fluxgossip.protocol.context.RecentMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public final class Audits {
     /** Number of lost holders whose return is noticed. The oldest is forgotten first. */
     private static final int MAX_LOST = 16;
 
-    private final List<LostHolder> lost = new ArrayList<>();
+    private final Map<String, LostHolder> lostByName = new RecentMap<>(MAX_LOST);
 
     private long unprovenChecks;
 
@@ -38,19 +38,15 @@ public final class Audits {
     public record LostHolder(NodeId holder, long sinceMillis, boolean isKnown) {}
 
     void onLost(NodeId holder, long nowMillis, boolean isKnown) {
-        boolean wasKnown = lost.stream()
-                .anyMatch(earlier -> earlier.isKnown && earlier.holder.name().equals(holder.name()));
-        forget(holder.name());
-        lost.add(new LostHolder(holder, nowMillis, isKnown || wasKnown));
-        if (lost.size() > MAX_LOST) {
-            lost.remove(0);
-        }
+        LostHolder earlier = lostByName.get(holder.name());
+        boolean wasKnown = earlier != null && earlier.isKnown;
+        lostByName.put(holder.name(), new LostHolder(holder, nowMillis, isKnown || wasKnown));
         begin();
     }
 
     /** Records that a node has the topic open. */
     void onHolder(NodeId holder) {
-        if (forget(holder.name())) {
+        if (lostByName.remove(holder.name()) != null) {
             begin();
         }
     }
@@ -63,12 +59,8 @@ public final class Audits {
         }
     }
 
-    private boolean forget(String name) {
-        return lost.removeIf(each -> each.holder.name().equals(name));
-    }
-
     public Stream<LostHolder> lostHolders() {
-        return lost.stream();
+        return lostByName.values().stream();
     }
 
     public boolean haveBegun() {
