@@ -23,7 +23,6 @@ import io.fluxgossip.node.topic.KeyedTopic;
 import io.fluxgossip.node.topic.LocalEventTopic;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.MergingTopicFactory;
-import io.fluxgossip.node.topic.OwnershipGuard;
 import io.fluxgossip.node.topic.PropagationTimers;
 import io.fluxgossip.node.topic.StalenessFeed;
 import io.fluxgossip.node.topic.StateConfirmations;
@@ -109,7 +108,7 @@ record TopicFactory(
         }
         return merged != null
                 ? MergingTopicFactory.create(parts, services, merged)
-                : new ValueTopic<>(parts, services, members, new OwnershipGuard(loop.id(), spec.name()));
+                : new ValueTopic<>(parts, services, members);
     }
 
     private Replica emptyReplica(TopicSpec<?, ?> spec) {

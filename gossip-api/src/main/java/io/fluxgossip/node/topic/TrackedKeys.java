@@ -1,9 +1,11 @@
 package io.fluxgossip.node.topic;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Lease;
+import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.pipeline.TopicWriter;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Implements {@link io.fluxgossip.Topic#track}: the keys that have an owned value for as long as a subscription lasts.
@@ -35,25 +38,29 @@ final class TrackedKeys {
         ENDED
     }
 
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
     private final TopicWriter writer;
     private final Replica replica;
-    private final Scheduler delivery;
-    private final OwnershipGuard ownership;
+    private final Loop loop;
+    private final String topic;
     private final OneTimeSignal streamsCompleted = new OneTimeSignal();
 
     /** The subscription that has written each key last. */
     private final Map<Bytes, Claim> claims = new ConcurrentHashMap<>();
 
-    TrackedKeys(TopicWriter writer, Replica replica, Scheduler delivery, OwnershipGuard ownership) {
+    private boolean hasWarned;
+
+    TrackedKeys(TopicWriter writer, Replica replica, Loop loop, String topic) {
         this.writer = writer;
         this.replica = replica;
-        this.delivery = delivery;
-        this.ownership = ownership;
+        this.loop = loop;
+        this.topic = topic;
     }
 
     /** @param grace the lifetime of the value after the subscription; null to delete it */
     <T> Flux<T> track(Supplier<PendingWrite> write, @Nullable Lease grace, Publisher<T> during) {
-        Mono<Void> completed = streamsCompleted.asMono().publishOn(delivery);
+        Mono<Void> completed = streamsCompleted.asMono().publishOn(loop.delivery());
         return Flux.usingWhen(
                 Mono.fromSupplier(() -> new Claim(write.get(), grace)),
                 claim -> claim.begin()
@@ -71,10 +78,15 @@ final class TrackedKeys {
 
     /** Warns if a write of any node has given a tracked key a value with neither owner nor lifetime. */
     void onUpdates(List<Update> updates) {
-        for (int i = 0; !claims.isEmpty() && i < updates.size(); i++) {
+        for (int i = 0; !hasWarned && !claims.isEmpty() && i < updates.size(); i++) {
             Entry entry = updates.get(i).entry();
             if (entry != null && entry.isShown() && !entry.expires() && claims.containsKey(entry.key())) {
-                ownership.warnOfTrackedValue();
+                hasWarned = true;
+                LOG.warn(
+                        "{}: a tracked value of topic '{}' stays for ever, since a put has taken its owner away. Change"
+                                + " tracked values with update, on the node that tracks them",
+                        loop.id().name(),
+                        topic);
             }
         }
     }
