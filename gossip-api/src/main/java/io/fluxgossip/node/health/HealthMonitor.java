@@ -6,7 +6,6 @@ import io.fluxgossip.Health.State;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
@@ -114,7 +113,7 @@ public final class HealthMonitor {
 
     /** Emits the current health, and then its changes. */
     public Flux<Health> stream() {
-        return subscribers.flux(subscriber -> new LatestValueSubscription<>(subscriber, subscribers, () -> health));
+        return subscribers.latest(() -> health);
     }
 
     /**

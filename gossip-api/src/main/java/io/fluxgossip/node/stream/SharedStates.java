@@ -1,6 +1,7 @@
 package io.fluxgossip.node.stream;
 
 import io.fluxgossip.Snapshot;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.codec.EntryCodec;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,7 +73,7 @@ public final class SharedStates<K, V> {
         }
 
         /** Returns the rows of exactly this snapshot. */
-        Rows<K, V> decode(EncodedSnapshot snapshot, StateDecoder.ValueDecoder<V> values) {
+        Rows<K, V> decode(EncodedSnapshot snapshot, Function<Entry, @Nullable V> values) {
             Decoded<K, V> latest = advanceTo(snapshot, values);
             return latest.snapshot().equals(snapshot)
                     ? latest.rows()
@@ -80,7 +81,7 @@ public final class SharedStates<K, V> {
         }
 
         /** Returns the newest state, after replacing it by this snapshot if that is newer. */
-        private Decoded<K, V> advanceTo(EncodedSnapshot snapshot, StateDecoder.ValueDecoder<V> values) {
+        private Decoded<K, V> advanceTo(EncodedSnapshot snapshot, Function<Entry, @Nullable V> values) {
             while (true) {
                 Decoded<K, V> before = newest.get();
                 if (before != null && before.snapshot().number() >= snapshot.number()) {
@@ -94,7 +95,7 @@ public final class SharedStates<K, V> {
         }
 
         private Decoded<K, V> derive(
-                @Nullable Decoded<K, V> base, EncodedSnapshot snapshot, StateDecoder.ValueDecoder<V> values) {
+                @Nullable Decoded<K, V> base, EncodedSnapshot snapshot, Function<Entry, @Nullable V> values) {
             StateDecoder<K, V> decoder = base == null
                     ? new StateDecoder<>(codec, values)
                     : base.decoder().copy(values);

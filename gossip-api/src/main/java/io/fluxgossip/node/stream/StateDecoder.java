@@ -6,6 +6,7 @@ import io.fluxgossip.node.codec.EntryCodec;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class StateDecoder<K, V> {
 
     private final EntryCodec<K, V> codec;
-    private final ValueDecoder<V> valueDecoder;
+
+    /** Returns the value of an entry; null if it is unreadable. */
+    private final Function<Entry, @Nullable V> valueDecoder;
+
     private @Nullable EncodedSnapshot previous;
     private Rows<K, V> rows = Rows.empty();
 
@@ -37,24 +41,17 @@ public final class StateDecoder<K, V> {
     /** The encoding of each key that is not ambiguous. */
     private Rows<K, Bytes> uniqueEncodings = Rows.empty();
 
-    /** Returns the value of an entry; null if it is unreadable. */
-    @FunctionalInterface
-    interface ValueDecoder<V> {
-        @Nullable
-        V decode(Entry entry);
-    }
-
     public StateDecoder(EntryCodec<K, V> codec) {
         this(codec, codec::decodeValueIfReadable);
     }
 
-    StateDecoder(EntryCodec<K, V> codec, ValueDecoder<V> values) {
+    StateDecoder(EntryCodec<K, V> codec, Function<Entry, @Nullable V> values) {
         this.codec = codec;
         this.valueDecoder = values;
     }
 
     /** Returns a decoder that goes on from the same state, and shares its objects. Takes constant time. */
-    StateDecoder<K, V> copy(ValueDecoder<V> values) {
+    StateDecoder<K, V> copy(Function<Entry, @Nullable V> values) {
         StateDecoder<K, V> copy = new StateDecoder<>(codec, values);
         copy.previous = previous;
         copy.rows = rows;
@@ -78,7 +75,7 @@ public final class StateDecoder<K, V> {
         }
         K text = codec.decodeKeyIfUnambiguous(encodedKey);
         if (text != null) {
-            rows = rows.with(text, entry == null ? null : valueDecoder.decode(entry));
+            rows = rows.with(text, entry == null ? null : valueDecoder.apply(entry));
             return;
         }
         K known = decodedKeys.get(encodedKey);
@@ -86,7 +83,7 @@ public final class StateDecoder<K, V> {
         if (key != null) {
             decodedKeys = decodedKeys.with(encodedKey, entry == null ? null : key);
             rows = rows.with(
-                    key, recordAndSelectValue(key, encodedKey, entry == null ? null : valueDecoder.decode(entry)));
+                    key, recordAndSelectValue(key, encodedKey, entry == null ? null : valueDecoder.apply(entry)));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -59,6 +60,11 @@ public final class Subscribers {
                 start(register(factory.apply(subscriber)));
             }
         };
+    }
+
+    /** Returns a stream of the latest value; see {@link LatestValueSubscription}. */
+    public <T> Flux<T> latest(Supplier<? extends @Nullable T> current) {
+        return flux(subscriber -> new LatestValueSubscription<>(subscriber, this, current));
     }
 
     /** Adds a subscription, which changes wake from here on. */

@@ -6,7 +6,6 @@ import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.pipeline.TopicWriter;
-import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
@@ -118,8 +117,7 @@ public final class AgreementFeed {
     }
 
     private Flux<Report> reports() {
-        return subscribers.flux(
-                subscriber -> new LatestValueSubscription<>(subscriber, subscribers, () -> latestReport));
+        return subscribers.latest(() -> latestReport);
     }
 
     /** Includes failed members while this node is isolated: they may be up behind a partition, with other states. */

@@ -11,7 +11,6 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
-import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.InquiryDirection;
 import java.time.Duration;
@@ -169,10 +168,8 @@ public final class StalenessFeed {
         }
         return Flux.using(
                 () -> acquire(ack, millis),
-                watched -> subscribers
-                        .<Boolean>flux(
-                                subscriber -> new LatestValueSubscription<>(subscriber, subscribers, watched::isStale))
-                        .takeUntilOther(watched.checks.failure.asMono()),
+                watched ->
+                        subscribers.<Boolean>latest(watched::isStale).takeUntilOther(watched.checks.failure.asMono()),
                 this::release);
     }
 

@@ -28,23 +28,18 @@ final class Join<K, V, J, W, R> implements Query.Operator<Rows<K, R>> {
     /** Returns the right key that a left row refers to; null if it refers to none. */
     private final BiFunction<? super K, ? super V, ? extends @Nullable J> foreignKey;
 
-    private final Joiner<V, W, R> joiner;
+    /** Returns the value of a joined row; null drops the row. The right value is null if no right row matches. */
+    private final BiFunction<V, @Nullable W, @Nullable R> joiner;
+
     private final Map<K, J> rightKeyByLeftKey = new HashMap<>();
     private final Map<J, Set<K>> leftKeysByRightKey = new HashMap<>();
     private Rows<K, R> result = Rows.empty();
-
-    /** Returns the value of a joined row; null drops the row. The right value is null if no right row matches. */
-    @FunctionalInterface
-    interface Joiner<V, W, R> {
-        @Nullable
-        R apply(V leftValue, @Nullable W rightValue);
-    }
 
     Join(
             RowChanges<K, V> left,
             RowChanges<J, W> right,
             BiFunction<? super K, ? super V, ? extends @Nullable J> foreignKey,
-            Joiner<V, W, R> joiner) {
+            BiFunction<V, @Nullable W, @Nullable R> joiner) {
         this.left = left;
         this.right = right;
         this.foreignKey = foreignKey;

@@ -260,7 +260,7 @@ public final class LocalView<K, V> implements View<K, V> {
             String name,
             View<J, W> other,
             BiFunction<? super K, ? super V, ? extends @Nullable J> key,
-            Join.Joiner<V, W, R> joiner) {
+            BiFunction<V, @Nullable W, @Nullable R> joiner) {
         Objects.requireNonNull(key, "key");
         return combine(
                 other,
