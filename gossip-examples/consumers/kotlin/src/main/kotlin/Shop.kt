@@ -16,7 +16,7 @@ data class Mutable(var name: String = "", var isActive: Boolean = false)
 
 data class Order(val id: Long, val flags: List<Flag>, val note: String?)
 
-data class Limit(@JsonProperty("max_rate") val maxRate: Int = 0, internal val level: Int = 0)
+data class Limit(@param:JsonProperty("max_rate") val maxRate: Int = 0, internal val level: Int = 0)
 
 @JvmInline
 value class UserId(val text: String)
