@@ -134,11 +134,15 @@ final class ConvergedStates {
         feeds.values().forEach(feed -> feed.subscribers.notifyChanged());
     }
 
-    /** Without pushes, a write and its confirmation may each wait for an exchange. */
+    /**
+     * Without pushes, each interval about doubles the members that hold a write. Among few members, the write and its
+     * confirmation may each wait for an exchange.
+     */
     private long usualWaitMillis() {
         Mode current = mode.get();
-        return SHORT_WAIT_MILLIS
-                + (current.pushes() ? 0 : 2 * current.interval().toMillis());
+        int doublings = Integer.SIZE - Integer.numberOfLeadingZeros(stateConfirmations.otherMembers());
+        int intervals = current.pushes() ? 0 : Math.max(2, doublings);
+        return SHORT_WAIT_MILLIS + intervals * current.interval().toMillis();
     }
 
     /**
