@@ -27,12 +27,14 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** What overwritten keys do to repairs and conflicts. {@code BusyStorm} checks that the repairs succeed. */
+@Tag("virtual-time")
 class BusyKeysTest {
 
     private static final TopicSpec<String, String> PRICES =
@@ -116,6 +118,7 @@ class BusyKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void sketchesThatRepairNothingAreNoDivergences() {
         cluster.latency(ofMillis(150));
         copies.get(0).switchTo(Mode.async(ofMillis(200)), Scope.CLUSTER).block();

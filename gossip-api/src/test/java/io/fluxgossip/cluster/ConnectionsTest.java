@@ -12,6 +12,7 @@ import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
  */
 class ConnectionsTest {
 
-    private static final int SEEDS = 2_000;
+    private static final int SEEDS = SampleSize.of(500, 2_000);
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final Side lower = new Side("a");

@@ -126,6 +126,7 @@ class DepartedNodesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void ownedValuesExpireOnTimeAfterAllRemainingNodesAreReplaced(boolean crashes) {
         TopicSpec<String, String> oneKey = TEXTS.maxKeys(1);
         try (SimulatedCluster cluster = SimulatedCluster.of(
@@ -153,6 +154,7 @@ class DepartedNodesTest {
     }
 
     @Test
+    @Tag("slow")
     void aDurableWriteCostsTheSameAfterManyReplacements() {
         TopicSpec<String, String> durable = TEXTS.durable(Fsync.eachWrite());
         try (SimulatedCluster cluster =

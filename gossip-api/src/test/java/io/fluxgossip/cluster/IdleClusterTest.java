@@ -15,6 +15,7 @@ import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ class IdleClusterTest {
             }
             cluster.advance(ofMinutes(2));
             long before = messagesOf(cluster);
-            cluster.advance(ofMinutes(5));
+            cluster.advance(ofMinutes(SampleSize.of(2, 5)));
             return messagesOf(cluster) - before;
         }
     }

@@ -14,12 +14,14 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that gets the address of a crashed member merges its cluster with that one only if they belong together. */
+@Tag("virtual-time")
 class ReusedAddressTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(
@@ -63,6 +65,7 @@ class ReusedAddressTest {
     }
 
     @Test
+    @Tag("slow")
     void forgottenAddressOfAStrangerIsDialledRarelyButNotGivenUp() {
         membersAfterReuse(300, "staging-2", Seeds.fixed(staging.address()));
         long before = cluster.counts("n1").failedDials();

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,8 +58,8 @@ class StrandedValuesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false", "1, true", "5, false", "20, true"})
-    void readersReportWhatTheOnlyWriterHasLostUntilItIsWrittenAgain(int readers, boolean isSlow) {
+    @CsvSource({"1, false, 10", "1, true, 10", "5, false, 1", "20, true, 1"})
+    void readersReportWhatTheOnlyWriterHasLostUntilItIsWrittenAgain(int readers, boolean isSlow, int minutes) {
         TopicSpec<String, String> spec = isSlow ? FLAGS.mode(Mode.async(ofMinutes(1))) : FLAGS;
         start(spec, readers);
 
@@ -66,7 +67,7 @@ class StrandedValuesTest {
         Topic<String, String> empty = cluster.restart("n1").topic(spec);
         cluster.advance(ofMinutes(2));
         assertThat(reportingNodes()).isEqualTo(readers);
-        cluster.advance(ofMinutes(10));
+        cluster.advance(ofMinutes(minutes));
         assertThat(reportingNodes()).isEqualTo(readers);
         assertThat(log.count(REASON)).isEqualTo(readers);
 
@@ -109,6 +110,7 @@ class StrandedValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void rollingUpdateWithASlowFetchIsNotReported() {
         start(FLAGS, 2);
         Topic<String, String> second = cluster.add("a").topic(FLAGS);

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** What a JSON codec makes of the bytes that another version has written. The node n1 reads and writes them as text. */
 @ParameterizedClass
 @ValueSource(strings = {"Jackson 2", "Jackson 3", "own mapper"})
+@Tag("virtual-time")
 class JsonUpdatesAndKeysTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
@@ -366,6 +368,7 @@ class JsonUpdatesAndKeysTest {
     record Policy(Set<Rule> rules, int revision) {}
 
     @Test
+    @Tag("slow")
     void elementsOfALargeSetThatDifferOnlyInAListKeepTheirOwnProperties() {
         List<String> rules = IntStream.range(0, 2_000)
                 .mapToObj(i -> "{'users':['u" + i + "'],'x':" + i + "}")
@@ -431,6 +434,7 @@ class JsonUpdatesAndKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void lookupOfAnAbsentKeyDoesNotDecodeKeysThatWereOnlyOverwritten() {
         Topic<Counted, String> topic = cluster.node("n2").topic(TopicSpec.of("u", codec(Counted.class), Codec.utf8()));
         Counted absent = new Counted(Set.of("x", "y"));

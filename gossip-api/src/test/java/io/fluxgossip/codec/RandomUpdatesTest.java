@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.storm.SampleSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** An old version updates random nested values. Each unknown property stays on its part, or the update fails. */
 class RandomUpdatesTest {
 
-    private static final int SEEDS = 200;
+    private static final int SEEDS = SampleSize.of(60, 200);
 
     /** A part as the new version has it. Parts with an even number have a mark. */
     record Next(

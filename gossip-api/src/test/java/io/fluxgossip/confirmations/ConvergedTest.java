@@ -21,6 +21,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -142,7 +143,7 @@ class ConvergedTest {
                         Ack.members(member -> member.name().equals("n5")))
                 .map(ack -> follow(topic.converged(ack)))
                 .toList();
-        cluster.advance(ofMinutes(10));
+        cluster.advance(ofMinutes(SampleSize.of(3, 10)));
         assertThat(held).isCompleted();
         assertThat(met).containsOnly(List.of(Map.of("a", "1")));
         assertThat(waiting).containsOnly(List.of());
@@ -278,7 +279,8 @@ class ConvergedTest {
         cluster.advance(ofSeconds(1));
         double withOne = noticesDuring(writes);
         assertThat(withOne).isGreaterThan(withoutSubscriber);
-        assertThat(noticesDuring(() -> cluster.advance(ofMinutes(10)))).isZero();
+        assertThat(noticesDuring(() -> cluster.advance(ofMinutes(SampleSize.of(3, 10)))))
+                .isZero();
 
         IntStream.range(0, 100).forEach(i -> subscribers.add(topic.converged().subscribe()));
         cluster.advance(ofSeconds(1));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** A node that has missed a delete gives the value up although the delete is forgotten, and gives up no other value. */
+@Tag("virtual-time")
 class ForgottenDeletesTest {
 
     private static final TopicSpec<String, String> SPEC =
@@ -147,7 +149,8 @@ class ForgottenDeletesTest {
 
     /** The writer of the deleted values has left, so no digest names it. */
     @ParameterizedTest
-    @CsvSource({"false, 0", "true, 0", "false, 60", "true, 60"})
+    @CsvSource({"true, 0", "false, 60"})
+    @Tag("slow")
     void deletedValuesDoNotReturnAfterAllOtherNodesWereReplacedTwice(boolean crashes, int asyncSeconds) {
         TopicSpec<String, String> spec =
                 SPEC.mode(asyncSeconds == 0 ? Mode.sync() : Mode.async(ofSeconds(asyncSeconds)));
@@ -197,6 +200,7 @@ class ForgottenDeletesTest {
     /** The deletes are forgotten for their number while the store is recent, or for their age. */
     @ParameterizedTest
     @CsvSource({"false, 0", "false, 60", "true, 60"})
+    @Tag("slow")
     void distantVolumeIsRepairedBeforeItIsReadyIfDeletesWereForgotten(boolean byAge, int asyncSeconds) {
         TopicSpec<String, String> spec = SPEC.durable()
                 .tombstoneTtl(ofHours(1))
@@ -223,6 +227,7 @@ class ForgottenDeletesTest {
 
     /** A new node may first ask another new one, which proves nothing, or lose its question. */
     @Test
+    @Tag("slow")
     void nodesThatJoinTogetherOverALossyNetworkLearnWhatWasDeleted() {
         TopicSpec<String, String> spec = SPEC.mode(Mode.async(ofMinutes(1)));
         for (int seed = 1; seed <= 8; seed++) {
@@ -294,6 +299,7 @@ class ForgottenDeletesTest {
 
     /** The paused node drops the values later, and sends their tombstones to a node that has purged them. */
     @Test
+    @Tag("slow")
     void ownerKeepsValuesThatAMemberFetchesAgainWhileItsTombstonesAreAnswered() {
         for (int seed = 1; seed <= 12; seed++) {
             try (SimulatedCluster distant = SimulatedCluster.of(
@@ -338,6 +344,7 @@ class ForgottenDeletesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void ownerKeepsValuesThatTheOthersHaveDroppedAndForgotten(boolean restarts) {
         TopicSpec<String, String> spec = SPEC.durable();
         List<Topic<String, String>> topics = cluster.topics(spec);

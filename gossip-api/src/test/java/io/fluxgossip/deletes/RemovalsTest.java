@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** A removal takes effect, is not undone by a write that changes nothing, and takes no room of values. */
+@Tag("virtual-time")
 class RemovalsTest {
 
     private static final TopicSpec<String, String> VALUES = TopicSpec.of("values", Codec.utf8(), Codec.utf8());
@@ -65,6 +67,7 @@ class RemovalsTest {
     }
 
     @Test
+    @Tag("slow")
     void setWhoseElementsEachNewInstanceAddsAgainStaysWithinItsLimit() {
         MergingSpec<SetTopic<String, String>> spec = SETS.maxBytes(100_000);
         cluster.topics(spec);

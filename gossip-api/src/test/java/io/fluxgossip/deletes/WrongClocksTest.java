@@ -12,17 +12,20 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A clock that no member has confirmed hides values with a lifetime at most, and destroys none. */
+@Tag("virtual-time")
 class WrongClocksTest {
 
     private static final TopicSpec<String, String> SESSIONS = TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())
@@ -36,9 +39,14 @@ class WrongClocksTest {
     }
 
     private static void writeSessions(SimulatedCluster cluster) {
+        writeSessions(cluster, Put.plain());
+    }
+
+    private static void writeSessions(SimulatedCluster cluster, Put options) {
         Topic<String, String> sessions = cluster.topics(SESSIONS).get(0);
         cluster.advance(ofMinutes(2));
-        IntStream.range(0, 20).forEach(i -> sessions.put("s" + i, "user").block());
+        IntStream.range(0, 20)
+                .forEach(i -> sessions.put("s" + i, "user", options).block());
         cluster.advance(ofMinutes(10));
     }
 
@@ -54,13 +62,14 @@ class WrongClocksTest {
     void restartedNodeHasItsSessionsWhenReadyAndEndsThemInTime(int size, int hoursBefore, int hoursAfter) {
         try (SimulatedCluster cluster = cluster(size)) {
             cluster.setClock("n2", ofHours(hoursBefore));
-            writeSessions(cluster);
+            int lifetimeMinutes = SampleSize.of(14, 60);
+            writeSessions(cluster, Put.expiring(ofMinutes(lifetimeMinutes)));
 
             Topic<String, String> restarted = restart(cluster, "n2", ofHours(hoursAfter));
             cluster.await(restarted.ready());
 
             assertThat(restarted.size()).isEqualTo(20);
-            cluster.advance(ofMinutes(49));
+            cluster.advance(ofMinutes(lifetimeMinutes - 11));
             assertThat(restarted.size()).isEqualTo(20);
             cluster.advance(ofMinutes(2));
             assertThat(restarted.size()).isZero();
@@ -109,6 +118,7 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3, 300})
+    @Tag("slow")
     void twoWrongClocksThatMeetEachOtherFirstEndNoSession(int secondsCutOff) {
         try (SimulatedCluster cluster = cluster(5)) {
             writeSessions(cluster);
@@ -126,6 +136,7 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-2, 0})
+    @Tag("slow")
     void sessionsThatWereStoredAloneWithAClockBehindSurviveARestartAmongMembers(int hoursAfter) {
         try (SimulatedCluster cluster = cluster(1)) {
             cluster.setClock("n1", ofHours(-2));
@@ -141,6 +152,7 @@ class WrongClocksTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionsThatHaveGivenWayUnderAWrongClockReturnFromTheMembers() {
         try (SimulatedCluster cluster = cluster(3)) {
             writeSessions(cluster);

@@ -76,6 +76,7 @@ class PackedEventsTest {
 
     @ParameterizedTest
     @CsvSource({"n1, n2", "n2, n1"})
+    @Tag("slow")
     void healthNamesTheUnreadableEventsOfEitherSender(String good, String bad) {
         EventSpec<Order> orders = TopicSpec.events(TICKS.name(), Codec.json(Order.class));
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {

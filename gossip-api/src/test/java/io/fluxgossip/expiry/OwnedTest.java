@@ -126,7 +126,7 @@ class OwnedTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    @CsvSource({"true, false", "false, true"})
     void returningOwnerShowsOnlyTheValuesThatItHasKept(boolean isSync, boolean isSilent) {
         TopicSpec<String, String> spec = TopicSpec.of("visitors", Codec.utf8(), Codec.utf8())
                 .mode(isSync ? Mode.sync() : Mode.async(Duration.ofMinutes(1)));

@@ -43,6 +43,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A node that leaves hands over what it holds, in any mode and while the members write. */
+@Tag("virtual-time")
 class HandoverTest {
 
     static List<Mode> slowModes() {
@@ -87,6 +88,7 @@ class HandoverTest {
     /** The writer supersedes all keys, and crashes while n3 fetches them. So n3 covers writes that only n2 holds. */
     @ParameterizedTest
     @CsvSource({"3000, 1000", "200, 30000", "30000, 10"})
+    @Tag("slow")
     void leaveInAsyncModeHandsOverManyMessagesThatADivergedMemberLacks(int keys, int valueBytes) {
         TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(Mode.async(ofMinutes(10)));
         Flux<Map.Entry<String, byte[]>> entries =

@@ -22,6 +22,7 @@ import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -183,7 +185,7 @@ class LastCopyTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 100);
+        return LongStream.rangeClosed(1, SampleSize.of(25, 100));
     }
 
     /**
@@ -279,8 +281,14 @@ class LastCopyTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void memberBehindAFirewallThatLacksHundredsOfTopicsIsNotAwaited() {
+        memberBehindAFirewallThatLacksTheTopicsIsNotAwaited(300, /* isOnlyWriter= */ false);
+    }
+
     @ParameterizedTest
-    @CsvSource({"1, true", "5, false", "5, true", "300, false"})
+    @CsvSource({"1, true", "5, false", "5, true"})
     void memberBehindAFirewallThatLacksTheTopicsIsNotAwaited(int topics, boolean isOnlyWriter) {
         Rights rights = (node, topic) -> isOnlyWriter && topic.startsWith("own") && !node.equals("service")
                 ? Rights.Access.READ

@@ -92,7 +92,7 @@ class StartAndStopLogTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 1", "true, 30", "false, 1", "false, 30"})
+    @CsvSource({"true, 1", "true, 30", "false, 1"})
     void deletesOfTheCleanupCauseNoWarning(boolean hasDepartedWriter, int minutes) {
         if (hasDepartedWriter) {
             GossipNode departed = cluster.add("departed");

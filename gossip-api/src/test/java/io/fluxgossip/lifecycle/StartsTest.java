@@ -1,6 +1,5 @@
 package io.fluxgossip.lifecycle;
 
-import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -77,7 +77,7 @@ class StartsTest {
     }
 
     private void assertWaitsAndNames(GossipNode node, String words) {
-        assertThat(isReadyWithin(ofHours(1), node)).isFalse();
+        assertThat(isReadyWithin(ofMinutes(SampleSize.of(6, 60)), node)).isFalse();
         assertThat(node.currentHealth().reasons()).anyMatch(reason -> reason.contains(words));
         assertThat(log.warnings()).anyMatch(line -> line.startsWith(node.id().name()) && line.contains(words));
     }

@@ -121,6 +121,7 @@ class FullNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void smallNodesThatAreCutOffTogetherAreReadyOnlyWhenTheLargerOnesHaveLeft() {
         fill(cluster.topics(SPEC).get(0), "k", 300);
         cluster.runUntilConverged();
@@ -268,6 +269,7 @@ class FullNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void joinerThatGainsRoomDoesNotWaitForACrashedMember() {
         fill(cluster.topics(SPEC).get(0), "k", 300);
         cluster.runUntilConverged();
@@ -335,6 +337,7 @@ class FullNodeTest {
 
     @ParameterizedTest
     @CsvSource({"1, 12", "5, 4", "40, 1"})
+    @Tag("slow")
     void newNodeHasRoomForWhatMembersWithTheSameBudgetHold(int smallTopics, int valuesOfEach) {
         try (SimulatedCluster own = SimulatedCluster.of(2, 1, node -> node.heapBudget(2 << 20))) {
             Topic<String, String> large = own.topics(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()))

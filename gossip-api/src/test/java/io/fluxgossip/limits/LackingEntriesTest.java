@@ -9,6 +9,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ class LackingEntriesTest {
         List<Health> seen = new ArrayList<>();
         small.health().subscribe(seen::add);
 
-        cluster.advance(ofMinutes(10));
+        cluster.advance(ofMinutes(SampleSize.of(3, 10)));
 
         assertThat(seen).singleElement().satisfies(health -> {
             assertThat(health.state()).isEqualTo(Health.State.UP);

@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Repairs between two members on which each slice of a sketch takes time, as on a very busy machine. */
+@Tag("virtual-time")
 class LongRepairsTest {
 
     private static final long SLICE_MILLIS = 500;
@@ -86,6 +88,7 @@ class LongRepairsTest {
     }
 
     @Test
+    @Tag("slow")
     void sketchesOfManyTopicsLeaveAStreamToATopicThatIsOpened() {
         fill("further", 10_000);
         diverged(10, 10_000);
@@ -98,6 +101,7 @@ class LongRepairsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"repair", "crash", "connection", "topic"})
+    @Tag("slow")
     void snapshotsAreReleasedHoweverTheSketchEnds(String end) {
         Topic<String, String> lacking = diverged(1, 20_000).get(0);
         Replica ofHolder = Internals.replicaOf(open("holder", "t0"));

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes to merging topics stay while their writers are replaced, start or are away. */
+@Tag("virtual-time")
 class DeploymentsTest {
 
     private static final MergingSpec<SetTopic<String, String>> SETS =
@@ -57,6 +58,7 @@ class DeploymentsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void additionBehindAPartitionSurvivesARollingUpdate(boolean expires) {
         MergingSpec<SetTopic<String, String>> spec = expires ? SETS.expiring(ofDays(1)) : SETS;
         List<SetTopic<String, String>> sets = cluster.topics(spec);
@@ -135,6 +137,7 @@ class DeploymentsTest {
     }
 
     @Test
+    @Tag("slow")
     void counterWithALifetimeDoesNotFillWithDeployments() {
         MergingSpec<CounterTopic<String>> spec =
                 TopicSpec.counter("usage", Codec.utf8()).expiring(ofDays(62)).maxKeys(80);
@@ -152,6 +155,7 @@ class DeploymentsTest {
     }
 
     @Test
+    @Tag("slow")
     void combinedAdditionEndsNoEarlierAndAtMostOneLifetimeLater() {
         MergingSpec<CounterTopic<String>> spec =
                 TopicSpec.counter("usage", Codec.utf8()).expiring(ofMinutes(16));

@@ -17,6 +17,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.store.Capacity;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +38,7 @@ import reactor.core.publisher.Mono;
  * The cleanup's delete of a replaced cell reaches n3 before the replacement. Its readers keep the old value until then,
  * while a removal by the application applies at once.
  */
+@Tag("virtual-time")
 class OvertakenReplacementTest {
 
     private static final MergingSpec<SiblingsTopic<String, String>> SESSIONS =
@@ -115,6 +118,7 @@ class OvertakenReplacementTest {
     }
 
     @Test
+    @Tag("slow")
     void updateOnAThinLineSeesTheOldValueAndSetsNoDefault() {
         List<SiblingsTopic<String, String>> all = withTheDeleteAhead(SESSIONS);
 
@@ -187,6 +191,7 @@ class OvertakenReplacementTest {
     }
 
     @Test
+    @Tag("slow")
     void partitionOfAQuarterOfAnHourHidesNoKeyAndDelaysNoRemoval() {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS);
         cluster.partition("n3");
@@ -204,17 +209,21 @@ class OvertakenReplacementTest {
         assertThat(removals).extracting(Change.Removed::key).containsExactly("user-0");
     }
 
-    private SiblingsTopic<String, String> restartedAfterTwoHours(Runnable meanwhile) {
+    /** The absence outlasts the ten minutes for which the cleanup waits for a member. */
+    private SiblingsTopic<String, String> restartedAfterALongAbsence(Runnable meanwhile) {
         cluster.runUntil(cluster.node("n3").leave().toFuture()::isDone);
         meanwhile.run();
-        cluster.advance(ofHours(2));
+        cluster.advance(ofMinutes(SampleSize.of(12, 120)));
+        assertThat(Internals.replicaOf(cluster.node("n1").topic(SESSIONS.durable()))
+                        .dormantCount())
+                .isPositive();
         return cluster.restart("n3").topic(SESSIONS.durable());
     }
 
     @Test
     void restartedNodeHidesNoRenewedKeyAndIsReadyWithoutTheRemovedOnes() {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
-        SiblingsTopic<String, String> restarted = restartedAfterTwoHours(() -> {
+        SiblingsTopic<String, String> restarted = restartedAfterALongAbsence(() -> {
             renewOnTheOtherWriter(all);
             cluster.advance(ofSeconds(1));
             all.get(0).remove("user-0").block();
@@ -232,7 +241,7 @@ class OvertakenReplacementTest {
     void callThatEndsOnARestartedNodeSeesTheRemoval(String call) {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
         List<Version> removal = new ArrayList<>();
-        SiblingsTopic<String, String> restarted = restartedAfterTwoHours(() ->
+        SiblingsTopic<String, String> restarted = restartedAfterALongAbsence(() ->
                 removal.add(Objects.requireNonNull(all.get(0).remove("user-0").block())));
         cluster.pause("n4", ofSeconds(4));
 
@@ -256,10 +265,11 @@ class OvertakenReplacementTest {
     }
 
     @Test
+    @Tag("slow")
     void restartedNodeDelaysNoUpdateAndDoesNotUndoARemoval() {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
         SiblingsTopic<String, String> restarted =
-                restartedAfterTwoHours(() -> all.get(0).remove("user-0").block());
+                restartedAfterALongAbsence(() -> all.get(0).remove("user-0").block());
         cluster.bandwidth("n4", 12_500);
         writeBacklog(all.get(3));
         cluster.advance(ofSeconds(2));
@@ -284,6 +294,7 @@ class OvertakenReplacementTest {
     /** The second write no longer names the cell of the departed writer, so it does not replace that by itself. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void valueOfADepartedWriterEndsWithALaterWriteOrRemoval(boolean isRemoval) {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
         all.get(3).put("old", "admin").then(all.get(3).put("user-1", "login")).block();

@@ -18,6 +18,7 @@ import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -346,6 +347,7 @@ class ShardsTest {
     }
 
     @Test
+    @Tag("slow")
     void moreRowsBlockThanThereAreThreadsAndAllAreStopped() {
         try (GossipNode node = Objects.requireNonNull(
                 NodeSpec.of("test", "n").start(new NoNetwork()).block(ofSeconds(30)))) {
@@ -415,7 +417,7 @@ class ShardsTest {
         cluster.nodes().subList(1, 5).forEach(run);
         cluster.advance(ofSeconds(15));
         assertThat(holders()).containsExactly(healthy);
-        cluster.advance(Duration.ofMinutes(5));
+        cluster.advance(Duration.ofMinutes(SampleSize.of(2, 5)));
         assertThat(log).containsExactly("start " + healthy);
     }
 

@@ -12,6 +12,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +94,9 @@ class CompleteStreamsTest {
     @ParameterizedTest
     @MethodSource("barriers")
     void barrierWaitsForMembersAfterStreamsHaveCompleted(Function<Topic<String, String>, Mono<?>> barrier) {
-        for (int run = 0; run < 20; run++) { // The order in which subscribers are woken differs between runs.
+        for (int run = 0;
+                run < SampleSize.of(6, 20);
+                run++) { // The order in which subscribers are woken differs between runs.
             passAfterStreamsHaveCompleted(barrier);
         }
     }

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -42,6 +43,7 @@ import reactor.core.publisher.Mono;
  * Measures what subscribers cost a writer, in bytes allocated by the writing thread, which do not depend on machine
  * load.
  */
+@Tag("virtual-time")
 class StreamCostsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -100,6 +102,7 @@ class StreamCostsTest {
     }
 
     @Test
+    @Tag("slow")
     void noSingleWriteDoesTheWorkOfStalledWatchers() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Topic<String, String> prices = cluster.topics(TestNodes.SPEC).get(0);

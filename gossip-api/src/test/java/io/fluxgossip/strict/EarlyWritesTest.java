@@ -380,6 +380,7 @@ class EarlyWritesTest {
 
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
+        @Tag("slow")
         void closeAppliesALargePutAllWhole(boolean isMap) {
             CompletableFuture<@Nullable Void> written = putAll(entries(50_000, "v".repeat(1_000)), isMap);
 
@@ -458,6 +459,7 @@ class EarlyWritesTest {
 
         @ParameterizedTest
         @CsvSource({"1000, 9999999, 99999999", "99999, 100000, 99999999", "99999, 9999999, 250000"})
+        @Tag("slow")
         void putAllRunsAheadUpToTheTightestLimitAndCloseAppliesTheRest(int maxKeys, long maxBytes, long heapBudget) {
             AtomicInteger requested = new AtomicInteger();
             Flux<Map.Entry<String, String>> entries =
@@ -629,6 +631,7 @@ class EarlyWritesTest {
         }
 
         @Test
+        @Tag("slow")
         void callerBlocksAtTheLimitOfWaitingCallsAndLosesNoWrite() {
             Thread writer = new Thread(() -> IntStream.range(0, 80_000)
                     .forEach(i -> topic.put("k" + i, "v").subscribe()));

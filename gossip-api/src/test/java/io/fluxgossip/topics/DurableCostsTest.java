@@ -19,9 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What durable topics cost a node as their number grows, and while the disk is slow. */
+@Tag("virtual-time")
 class DurableCostsTest {
 
     private final MemoryStorage disk = new MemoryStorage(1);
@@ -79,6 +81,7 @@ class DurableCostsTest {
     }
 
     @Test
+    @Tag("slow")
     void allTopicsShareOneLimitForWritesThatWaitForTheDisk() {
         List<Topic<String, String>> topics = open(cluster.node("n1"), 24);
         cluster.advance(ofSeconds(2));

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +82,7 @@ class OrderedTopicTest {
     }
 
     @Test
+    @Tag("slow")
     void readerWhoseBudgetBarelyFitsTheTopicSeesWholeSteps() {
         try (SimulatedCluster small = SimulatedCluster.of(2, 1, node -> node.heapBudget(4 << 20))) {
             List<Topic<String, String>> copies = small.topics(ORDERED);
@@ -217,6 +219,7 @@ class OrderedTopicTest {
     }
 
     @Test
+    @Tag("slow")
     void waitingSegmentsOnABreakingLineTakeAboutOneCopyOfTheBudget() {
         Topic<String, String> writer = cluster.node("n1").topic(ORDERED);
         writer.putAll(step(0, KEYS)).block();

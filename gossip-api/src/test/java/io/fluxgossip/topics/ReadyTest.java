@@ -10,6 +10,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class ReadyTest {
     /** Number of keys. {@code -Dgossip.keys=20000 -Dgossip.restarts=50} runs a larger test than the build does. */
     private static final int KEYS = Integer.getInteger("gossip.keys", 3_000);
 
-    private static final int RESTARTS = Integer.getInteger("gossip.restarts", 25);
+    private static final int RESTARTS = Integer.getInteger("gossip.restarts", SampleSize.of(5, 25));
 
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
 
@@ -61,7 +62,7 @@ class ReadyTest {
             Duration longest = Duration.ZERO;
             for (int restart = 0; restart < RESTARTS; restart++) {
                 cluster.crash("n2");
-                cluster.advance(Duration.ofMillis(restart * 100L));
+                cluster.advance(Duration.ofMillis(restart * 2_400L / Math.max(1, RESTARTS - 1)));
                 writing.put("k" + restart, "v" + restart).block();
                 cluster.advance(Duration.ofMillis(5));
                 Map<String, String> there = new HashMap<>();

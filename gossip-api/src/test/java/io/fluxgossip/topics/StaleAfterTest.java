@@ -20,6 +20,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -167,6 +168,7 @@ class StaleAfterTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeBehindAThinLineIsStaleUntilItHasCaughtUp() {
         start(5);
         List<List<Boolean>> stale = watchAll(Ack.of(3));
@@ -305,6 +307,7 @@ class StaleAfterTest {
     }
 
     @Test
+    @Tag("slow")
     void fullNodeIsStaleUntilItHasRoomAndMakesNoOtherStale() {
         start(3, number -> number == 3 ? SPEC.maxKeys(10).partial() : SPEC);
         List<List<Boolean>> stale = watchAll(Ack.holders());
@@ -408,7 +411,7 @@ class StaleAfterTest {
 
         cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
         cluster.pause("n3", ofHours(1));
-        write(ofMinutes(2));
+        write(LIMIT.multipliedBy(SampleSize.of(2, 4)));
 
         assertThat(stale.subList(0, 2)).containsOnly(List.of(false));
     }
@@ -420,7 +423,7 @@ class StaleAfterTest {
         List<List<Boolean>> stale = watchAll(Ack.holders());
 
         cluster.cut(List.of("n2"), List.of("n3"));
-        write(ofMinutes(3));
+        write(LIMIT.multipliedBy(SampleSize.of(3, 6)));
 
         assertThat(stale).containsOnly(List.of(false));
     }

@@ -21,6 +21,7 @@ import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The entries of a topic with a topology travel between neighbours, by pushes and by exchanges. */
+@Tag("virtual-time")
 class TopologyInBothModesTest {
 
     private static final TopicSpec<String, String> PLAIN = TopicSpec.of("readings", Codec.utf8(), Codec.utf8());
@@ -160,6 +162,7 @@ class TopologyInBothModesTest {
     }
 
     @Test
+    @Tag("slow")
     void starInAsyncModeNeedsTwoIntervalsHoweverManyLeavesItHas() {
         cluster.close();
         cluster = SimulatedCluster.of(30, 1);
@@ -259,7 +262,7 @@ class TopologyInBothModesTest {
         write(1, topics);
         cluster.advance(ofSeconds(10));
         long before = cluster.counts("n3").messages();
-        cluster.advance(ofMinutes(10));
+        cluster.advance(ofMinutes(SampleSize.of(3, 10)));
         return cluster.counts("n3").messages() - before;
     }
 }

@@ -422,6 +422,7 @@ class ZonesTest {
     }
 
     @Test
+    @Tag("slow")
     void membersThatFetchTheTopicOverThinLinesDelayNoWriteForTheirZone() {
         start(2);
         on("a1").putAll(Flux.range(0, 2_000).map(key -> Map.entry("old" + key, "x".repeat(1_000))))
@@ -458,6 +459,7 @@ class ZonesTest {
     }
 
     @Test
+    @Tag("slow")
     void writerAloneBehindAThinLineSendsEachWriteOnceForEachOtherZone() {
         start(5);
         topics.put("remote", add("remote", node -> node).topic(SPEC));

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -77,6 +78,7 @@ class ThreadGrowthTest {
 
     @Test
     @Timeout(60)
+    @Tag("slow")
     void poolStopsGrowingAtItsCeiling() throws InterruptedException {
         IntStream.range(0, UserThreads.MAX_THREADS + 100).forEach(task -> threads.execute(end::acquireUninterruptibly));
 

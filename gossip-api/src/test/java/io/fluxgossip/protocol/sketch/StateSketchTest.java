@@ -16,6 +16,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.storm.SampleSize;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -76,7 +77,7 @@ class StateSketchTest {
 
     @Test
     void symbolsOfAllWalksDescribeTheFirstMomentWhileTheReplicaChanges() {
-        TestSeeds.each(3, random -> {
+        TestSeeds.each(SampleSize.of(1, 3), random -> {
             Replica replica = emptyReplica();
             IntStream.range(0, 40_000).forEach(step -> change(replica, random));
             Sketch expected = sketchOfACopy(replica);
