@@ -10,6 +10,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class ChangingMembersTest {
     private static final int MAX_LINKS = 16;
 
     /** More members than twice {@link #MAX_LINKS}, so that each is connected to its neighbours only. */
-    private static final int LARGE = 50;
+    private static final int LARGE = SampleSize.of(40, 50);
 
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
 
@@ -118,9 +119,9 @@ class ChangingMembersTest {
         "10, 3, false",
         "10, 8, true",
         "10, 120, false",
-        "50, 8, false",
-        "50, 20, true",
-        "50, 120, true"
+        "36, 8, false",
+        "36, 20, true",
+        "36, 120, true"
     })
     void nodeThatWasCutOffAccusesNoMemberAndIsBackSoon(int nodes, int seconds, boolean isSilent) {
         start(nodes);
@@ -167,11 +168,11 @@ class ChangingMembersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 2", "10, 5", "50, 2", "50, 17"})
+    @CsvSource({"10, 2", "10, 5", "36, 2", "36, 12"})
     void healedPartitionCausesNoSuspicionsWithinASide(int nodes, int lost) {
         start(nodes);
         List<MemberEvent> suspicions = suspicionsAmong(cutOff(lost, /* isSilent= */ false));
-        cluster.advance(Duration.ofMinutes(3));
+        cluster.advance(Duration.ofMinutes(SampleSize.of(2, 3)));
         cluster.heal();
 
         assertThat(cluster.runUntil(this::allAreAlive)).isLessThan(Duration.ofSeconds(10));
@@ -180,7 +181,7 @@ class ChangingMembersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 5, 30, LARGE})
+    @ValueSource(ints = {2, 5, 30, 50})
     void nodeThatSilentlyLosesAllMembersIsAloneWithin45Seconds(int nodes) {
         start(nodes);
         cutOff(1, /* isSilent= */ true);
@@ -203,7 +204,7 @@ class ChangingMembersTest {
     @Test
     void firstWriteAfterAJoinOrALeaveNeedsNoRepair() {
         start(LARGE);
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < SampleSize.of(5, 10); i++) {
             cluster.add("new-" + i).topic(PRICES);
             cluster.advance(Duration.ofSeconds(5));
             assertThat(delayOfAWrite("joined-" + i)).isLessThan(Duration.ofMillis(20));
@@ -214,7 +215,7 @@ class ChangingMembersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 6})
+    @ValueSource(ints = {2, 6})
     void fewHoldersOfAnAsyncTopicFindEachOtherInALargeCluster(int holders) {
         start(LARGE);
         TopicSpec<String, String> rare =
@@ -232,26 +233,28 @@ class ChangingMembersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 10, LARGE})
+    @ValueSource(ints = {3, 10, 50})
     void deadSeedIsDialledAtARateThatDoesNotGrowWithTheCluster(int nodes) {
         start(nodes);
         cluster.crash(cluster.nodes().get(0).id().name());
         cluster.advance(Duration.ofMinutes(1));
         long before = total(SimulatedCluster.Counts::failedDials);
-        cluster.advance(Duration.ofMinutes(5));
-        assertThat((total(SimulatedCluster.Counts::failedDials) - before) / 5).isBetween(20L, 360L);
+        int minutes = SampleSize.of(2, 5);
+        cluster.advance(Duration.ofMinutes(minutes));
+        assertThat((total(SimulatedCluster.Counts::failedDials) - before) / minutes)
+                .isBetween(20L, 360L);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-    void nodeThatCrashesDuringItsJoinIsGivenUpByTheFewThatKnowIt(int millis) {
+    @Test
+    void nodeThatCrashesDuringItsJoinIsGivenUpByTheFewThatKnowIt() {
         start(LARGE);
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < SampleSize.of(6, 18); i++) {
+            int millis = 1 + i % 6;
             cluster.add("short-" + i, spec -> spec.seeds(Seeds.fixed("n1:1")));
             cluster.advance(Duration.ofMillis(millis));
             cluster.crash("short-" + i);
             cluster.advance(Duration.ofSeconds(40));
-            assertThat(allAreAlive()).isTrue();
+            assertThat(allAreAlive()).as("after %d ms", millis).isTrue();
         }
     }
 

@@ -8,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.model.Detection;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,7 @@ class IsolationTest {
     @Tag("slow")
     void nodeStaysIsolatedAfterForgettingAllMembers() {
         cluster.partition("n5");
-        cluster.advance(Duration.ofHours(3));
+        cluster.advance(Duration.ofMinutes(SampleSize.of(75, 180)));
         assertThat(health("n5")).isEqualTo(Health.State.ISOLATED);
         assertThat(health("n1")).isEqualTo(Health.State.UP);
         cluster.heal();

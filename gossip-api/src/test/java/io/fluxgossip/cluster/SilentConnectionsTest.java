@@ -10,6 +10,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ class SilentConnectionsTest {
     @ValueSource(ints = {2, 3, 6})
     @Tag("slow")
     void outageHealsWithinEightSecondsAlthoughTheOldConnectionsStaySilent(int members) {
-        for (int seconds = 4; seconds < 80; seconds += 3) {
+        for (int seconds = 4; seconds < 80; seconds += SampleSize.of(7, 3)) {
             try (SimulatedCluster cluster = SimulatedCluster.of(members, seconds)) {
                 List<Topic<String, String>> topics = cluster.topics(SPEC);
                 cluster.advance(Duration.ofSeconds(15));

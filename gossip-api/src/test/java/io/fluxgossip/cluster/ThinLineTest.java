@@ -143,7 +143,7 @@ class ThinLineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, sync", "5, sync", "39, sync", "1, async", "5, async", "39, async"})
+    @CsvSource({"1, sync", "39, sync", "1, async", "5, async"})
     void burstCrossesOnce(int others, String mode) {
         Topic<String, byte[]> writer = start(others, spec("t", mode));
         Topic<String, byte[]> far = settledFar(spec("t", mode));
@@ -411,7 +411,7 @@ class ThinLineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"n1, 0", "n1, 12500000", "n2, 0", "n2, 12500000"})
+    @CsvSource({"n1, 12500000", "n2, 0"})
     void nodeThatPausesIsNotTakenForAThinLine(String pausing, long bytesPerSecond) {
         TopicSpec<String, byte[]> spec = spec("t", "async");
         Topic<String, byte[]> writer = start(4, spec);

@@ -14,6 +14,7 @@ import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.fixtures.WritesBehindAGap;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.HashSet;
@@ -21,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
@@ -152,9 +155,13 @@ class ConfirmationsOnThinLineTest {
         }
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, SampleSize.of(3, 8));
+    }
+
     /** The burst needs about 30 s of this line. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void subscribersOnAllMembersDoNotClogAVeryThinLine(long seed) {
         try (SimulatedCluster cluster = SimulatedCluster.of(8, seed)) {
             List<Topic<String, byte[]>> topics = cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.bytes()));

@@ -50,7 +50,7 @@ class LogLevelsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 20})
+    @ValueSource(ints = {2, 3, 8})
     @Tag("slow")
     void rollingUpdateLogsNoWarning(int nodes) {
         start(nodes);

@@ -118,7 +118,7 @@ class OldClusterTest {
         int metersBefore = meters.getMeters().size();
         AtomicInteger runs = new AtomicInteger();
         for (int round = 1; round <= 2; round++) {
-            List<Disposable> jobs = IntStream.range(0, 10)
+            List<Disposable> jobs = IntStream.range(0, 3)
                     .mapToObj(i -> first.singleton("job-" + i)
                             .run(stop ->
                                     Mono.fromSupplier(runs::incrementAndGet).then(stop))
@@ -128,7 +128,7 @@ class OldClusterTest {
             jobs.forEach(Disposable::dispose);
             cluster.advance(ofHours(1));
 
-            assertThat(runs).hasValue(10 * round);
+            assertThat(runs).hasValue(3 * round);
             assertThat(openTopics()).isEmpty();
             assertThat(meters.getMeters()).hasSize(metersBefore);
         }

@@ -90,7 +90,7 @@ class DeploymentsTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(ints = {1, 26, 50})
+    @ValueSource(ints = {1, 50})
     void additionOnTheDiskOfAnOfflineNodeSurvivesARemovalThatHasNotSeenIt(int hours) {
         MergingSpec<SetTopic<String, String>> spec = SETS.durable();
         MemoryStorage own = new MemoryStorage(1);

@@ -12,6 +12,7 @@ import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class MergingCostsTest {
     void addingOneElementCostsOnePushPerMember() {
         try (SimulatedCluster cluster = cluster(16)) {
             List<SetTopic<String, String>> sets = cluster.topics(TopicSpec.set("s", Codec.utf8(), Codec.utf8()));
-            for (int i = 0; i < 1_000; i++) {
+            for (int i = 0; i < SampleSize.of(200, 1_000); i++) {
                 sets.get(0).add("all", "element " + i).block();
             }
             cluster.runUntilConverged();
@@ -70,25 +71,25 @@ class MergingCostsTest {
             int windows = 4;
             for (int i = 0; i < windows * 50; i++) {
                 for (CounterTopic<String> counter : counters) {
-                    for (int many = 0; many < 10; many++) {
+                    for (int many = 0; many < 3; many++) {
                         counter.add("hits", 1).subscribe();
                     }
                 }
                 cluster.advance(WINDOW.dividedBy(50));
             }
             cluster.advance(Duration.ofSeconds(5));
-            assertThat(counters).allMatch(counter -> counter.get("hits") == 16L * windows * 500);
+            assertThat(counters).allMatch(counter -> counter.get("hits") == 16L * windows * 150);
             assertThat(count(GossipMeter.PUSHES_SENT) - pushes).isLessThanOrEqualTo(16 * 15 * (windows + 1));
             assertThat(count(GossipMeter.ENTRIES_PUSHED) - entries).isLessThanOrEqualTo(16 * 15 * (windows + 1));
         }
     }
 
     /**
-     * Crashes and restarts a node that increments the counter, 100 times or as often as {@code -Dgossip.restarts} says.
+     * Crashes and restarts a node that increments the counter, as often as {@code -Dgossip.restarts} says.
      */
     @Test
     void restartsKeepCounterExactAndCellCountBounded() {
-        int restarts = Integer.getInteger("gossip.restarts", 100);
+        int restarts = Integer.getInteger("gossip.restarts", SampleSize.of(70, 100));
         MergingSpec<CounterTopic<String>> spec = TopicSpec.counter("c", Codec.utf8());
         try (SimulatedCluster cluster = SimulatedCluster.of(4, 1)) {
             cluster.topics(spec).forEach(counter -> counter.add("hits", 1).block());

@@ -20,6 +20,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.SketchKey;
+import io.fluxgossip.storm.SampleSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ class LyingPeerTest {
     @Test
     @Tag("slow")
     void noMessageMakesTheCoreThrowOrOutgrowItsLimits() {
-        LongStream.range(0, 300).parallel().forEach(seed -> new Liar(seed).run());
+        LongStream.range(0, SampleSize.of(75, 300)).parallel().forEach(seed -> new Liar(seed).run());
     }
 
     private static final class Liar {

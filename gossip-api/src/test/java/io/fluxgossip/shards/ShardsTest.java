@@ -590,7 +590,7 @@ class ShardsTest {
             three.advance(ofHours(2));
 
             three.heal();
-            three.advance(ofHours(2));
+            three.advance(ofHours(SampleSize.of(1, 2)));
 
             assertThat(three.node("n2").runningWork()).containsEntry("job", 1);
             assertThat(Objects.requireNonNull(three.node("n1").fingerprints().block())

@@ -415,7 +415,8 @@ class WrongDeploymentTest {
         Topic<String, String> feed = cluster.node("n1").topic(TEXTS);
         cluster.node("n2").topic(NUMBERS);
         IntStream.range(0, 20).forEach(i -> feed.put("k" + i, "1").block());
-        assertThat(cluster.nodes()).allMatch(this::becomesReady);
+        cluster.await(Mono.when(cluster.nodes().stream().map(GossipNode::ready).toList()));
+        cluster.advance(ofSeconds(40));
         IntStream.range(0, 12).forEach(i -> feed.put("k" + i, "text").block());
         cluster.advance(ofSeconds(5));
     }

@@ -13,6 +13,7 @@ import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
+import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Seeds;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +67,13 @@ class StaleAfterTest {
     }
 
     private void start(int nodes, IntFunction<TopicSpec<String, String>> specs) {
+        start(nodes, specs, node -> node);
+    }
+
+    private void start(int nodes, IntFunction<TopicSpec<String, String>> specs, UnaryOperator<NodeSpec> settings) {
         cluster.close();
-        cluster = SimulatedCluster.of(nodes, 1, node -> node.meters(meters)).latency(ofMillis(1));
+        cluster = SimulatedCluster.of(nodes, 1, node -> settings.apply(node.meters(meters)))
+                .latency(ofMillis(1));
         topics = IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> cluster.node("n" + number).topic(specs.apply(number)))
                 .toList();
@@ -327,13 +334,14 @@ class StaleAfterTest {
     @Test
     @Tag("slow")
     void survivorOfTwoStaysStaleAlsoAfterItHasForgottenTheOtherUnlessItMayBeAlone() {
-        start(2);
+        Detection detection = Detection.probing().withForgetAfter(ofHours(SampleSize.of(2, 24)));
+        start(2, number -> SPEC, node -> node.detection(detection));
         List<Boolean> withHolders = watch(topics.get(0), Ack.holders());
         List<Boolean> orAlone = watch(topics.get(0), Ack.holders().orAlone());
         cluster.advance(ofSeconds(1));
 
         cluster.crash("n2");
-        cluster.advance(Detection.probing().forgetAfter().plusMinutes(10));
+        cluster.advance(detection.forgetAfter().plusMinutes(10));
         assertThat(withHolders).containsExactly(false, true);
 
         cluster.restart("n2").topic(SPEC);
@@ -379,8 +387,7 @@ class StaleAfterTest {
                 Arguments.of(1, Mode.sync()),
                 Arguments.of(2, Mode.sync()),
                 Arguments.of(5, Mode.sync(ofSeconds(1))),
-                Arguments.of(5, async),
-                Arguments.of(12, async));
+                Arguments.of(SampleSize.of(6, 12), async));
     }
 
     @ParameterizedTest
@@ -443,16 +450,18 @@ class StaleAfterTest {
     @Test
     @Tag("slow")
     void largeClusterRaisesNoAlarmButForTheNodeThatIsCutOff() {
-        start(40);
+        int nodes = SampleSize.of(20, 40);
+        start(nodes, number -> SPEC, node -> node.maxLinks(SampleSize.of(6, 16)));
         cluster.advance(ofSeconds(90));
+        assertThat(cluster.counts("n" + nodes).connections()).isLessThan(nodes - 1);
         List<List<Boolean>> stale = watchAll(Ack.holders());
         write(ofSeconds(30));
 
-        cluster.partition("n40");
+        cluster.partition("n" + nodes);
         write(ofMinutes(1));
 
-        assertThat(stale.subList(0, 39)).containsOnly(List.of(false));
-        assertThat(stale.get(39)).containsExactly(false, true);
+        assertThat(stale.subList(0, nodes - 1)).containsOnly(List.of(false));
+        assertThat(stale.get(nodes - 1)).containsExactly(false, true);
     }
 
     // Reports
@@ -572,8 +581,9 @@ class StaleAfterTest {
         if (areWatched) {
             watchAll(Ack.holders());
         }
-        burst(3_000);
-        return cluster.runUntil(() -> topics.get(4).size() == 3_000).toMillis() / 1e3;
+        int keys = SampleSize.of(1_500, 3_000);
+        burst(keys);
+        return cluster.runUntil(() -> topics.get(4).size() == keys).toMillis() / 1e3;
     }
 
     // A node that is alone

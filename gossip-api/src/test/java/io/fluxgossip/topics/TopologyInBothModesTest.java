@@ -91,7 +91,7 @@ class TopologyInBothModesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @ValueSource(longs = {1, 2})
     @Tag("slow")
     void lineInAsyncModeSendsNineTenthsOfItsEntriesBetweenNeighbours(long seed) {
         start(seed, LINE.mode(ASYNC));

@@ -26,6 +26,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,8 +154,11 @@ class ZonesTest {
     @Test
     @Tag("slow")
     void singleWriterAmongFullZonesOpensNoConnections() {
-        start(32);
+        int maxLinks = SampleSize.of(5, 16);
+        int fullZone = Math.min(2 * maxLinks + 1, Dissemination.Auto.SMALL);
+        start(fullZone, name -> SPEC, node -> node.maxLinks(maxLinks));
         cluster.advance(ofSeconds(135)); // The connections of the start have closed.
+        assertThat(topics.keySet()).allMatch(name -> cluster.counts(name).connections() < topics.size() - 1);
         ToLongFunction<String> dials = name -> cluster.counts(name).dials();
         long before = topics.keySet().stream().mapToLong(dials).sum();
 

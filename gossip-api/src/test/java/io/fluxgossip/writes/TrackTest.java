@@ -20,6 +20,7 @@ import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -146,18 +147,19 @@ class TrackTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("slow")
-    void tenThousandVisitorsOnTenNodesAppearAndEndEverywhere(boolean pushes) {
+    void thousandsOfVisitorsOnTenNodesAppearAndEndEverywhere(boolean pushes) {
+        int visitors = SampleSize.of(3_000, 10_000);
         Duration spreading = pushes ? ofSeconds(1) : ofMinutes(8);
         try (SimulatedCluster ten = SimulatedCluster.of(10, 1)) {
             List<Topic<String, String>> topics = ten.topics(SPEC.mode(pushes ? Mode.sync() : Mode.async(ofMinutes(1))));
             ten.advance(ofSeconds(5));
-            for (int visitor = 0; visitor < 10_000; visitor++) {
+            for (int visitor = 0; visitor < visitors; visitor++) {
                 topics.get(visitor % 10)
                         .track("k" + visitor, "v", GRACE, Mono.never())
                         .subscribe();
             }
             ten.advance(spreading);
-            assertThat(topics).map(Topic::size).containsOnly(10_000);
+            assertThat(topics).map(Topic::size).containsOnly(visitors);
 
             ten.nodes().forEach(GossipNode::completeStreams);
             ten.advance(GRACE.plus(spreading));

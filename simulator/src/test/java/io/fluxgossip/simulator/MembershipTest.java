@@ -10,6 +10,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +146,7 @@ class MembershipTest {
         simulation.leave("n00007");
         simulation.advance(Duration.ofSeconds(3));
         assertThat(isOneMembership()).isTrue();
-        simulation.advance(Duration.ofSeconds(60));
+        simulation.advance(Duration.ofSeconds(SampleSize.of(20, 60)));
         assertThat(failures).isEmpty();
     }
 

@@ -10,6 +10,7 @@ import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ class ReceiptCostTest {
             }
         });
         start(Mode.sync(Duration.ofMillis(40)));
-        for (int i = 0; i < 10_000; i++) {
+        for (int i = 0; i < SampleSize.of(1_000, 10_000); i++) {
             Entry entry = nodes.get(0).put("t", "k" + i % 100, "v" + i);
             nodes.get(0).seek("t", entry.version(), others);
         }

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
+import io.fluxgossip.storm.SampleSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +65,8 @@ class BudgetTest {
     @Test
     @Tag("slow")
     void everyBudgetYieldsAFittingPrefixAndReplicasConverge() {
-        Replica full = filled(150, 3);
+        int entries = SampleSize.of(60, 150);
+        Replica full = filled(entries, 3);
         int all = size(delta(full, replica("empty"), NO_LIMIT));
         for (int budget = 1; budget <= all + 1; budget++) {
             Replica other = replica("other");
@@ -78,7 +80,7 @@ class BudgetTest {
                 Digest before = other.digest();
                 apply(part, other);
                 assertThat(other.digest()).as("a watermark rises").isNotEqualTo(before);
-                assertThat(exchanges++).isLessThanOrEqualTo(150 + 3);
+                assertThat(exchanges++).isLessThanOrEqualTo(entries + 3);
             }
             assertThat(other.fingerprint()).isEqualTo(full.fingerprint());
         }
