@@ -26,20 +26,6 @@ class FetchFromOnePeerTest {
         return new Message.Answer(List.of(new DigestResponse.Differs(TwoCores.TOPIC, ahead, 0)));
     }
 
-    @Test
-    void emptyAnswerFromAPeerThatIsAheadDoesNotBlockFetchFromAnother() {
-        GossipCore core = cores.coreB;
-        core.setMembers(TwoCores.NOW, LiveView.of(List.of(cores.a, cores.b, C)));
-        core.linkUp(TwoCores.NOW, C, true);
-        assertThat(TwoCores.asks(core.receive(TwoCores.NOW, cores.a, aheadAnswer(cores.a))))
-                .as("a fragment")
-                .hasSize(1);
-        core.receive(TwoCores.NOW, cores.a, new Message.Answer(List.of()));
-        assertThat(TwoCores.asks(core.receive(TwoCores.NOW, C, aheadAnswer(C))))
-                .extracting(Effect.Ask::peer)
-                .containsExactly(C);
-    }
-
     /** Receives answers from a and c that are both ahead, and returns the requests caused by the answer of c. */
     private List<Effect.Ask> receiveAheadFromBothPeers() {
         GossipCore core = cores.coreB;

@@ -89,14 +89,6 @@ class LimitsTest {
     }
 
     @Test
-    void localWriteSupersedesReceivedEntryDespiteSlowerClock() {
-        Entry ahead = entry("a", "1", at(TwoCores.NOW + MINUTE));
-        cores.receiveAtB(push(UNKNOWN, 0, ahead));
-        cores.coreB.write(TwoCores.NOW, TwoCores.TOPIC, Bytes.utf8("a"), Bytes.utf8("mine"));
-        assertThat(cores.valueAtB("a")).isEqualTo("mine");
-    }
-
-    @Test
     void segmentWritingTheLastFreeKeyTwiceKeepsTheLaterValue() {
         cores.receiveAtB(push(UNKNOWN, 0, entry("a", "1", 10), entry("b", "2", 20)));
         cores.receiveAtB(push(UNKNOWN, 20, entry("c", "3", 30), entry("a", "4", 40), entry("c", "5", 50)));

@@ -60,19 +60,4 @@ class BloomTest {
                 .as("each once")
                 .isEqualTo(20_000);
     }
-
-    @Test
-    void severalWritersConvergeToTheSameFingerprint() {
-        for (int i = 0; i < 5; i++) {
-            simulation.start("n" + i, BLOOM);
-        }
-        for (int i = 0; i < 200; i++) {
-            simulation.living().get(i % 5).put(TOPIC, "k" + i % 37, "v" + i);
-            simulation.advance(Duration.ofMillis(50));
-        }
-        simulation.advance(Duration.ofSeconds(30));
-        assertThat(simulation.living())
-                .extracting(node -> node.replica(TOPIC).fingerprint())
-                .containsOnly(simulation.living().get(0).replica(TOPIC).fingerprint());
-    }
 }

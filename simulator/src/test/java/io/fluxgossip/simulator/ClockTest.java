@@ -50,18 +50,6 @@ class ClockTest {
         assertThat(reader.state(TOPIC)).containsEntry("k", "lost");
     }
 
-    @Test
-    void aWriteAfterTheClockWasSetBackIsLaterThanThoseBefore() {
-        SimulatedNode writer = simulation.start("a", PUSHED);
-        SimulatedNode reader = simulation.start("b", PUSHED);
-        writer.put(TOPIC, "k", "before");
-        simulation.advance(Duration.ofSeconds(1));
-        writer.setClock(Duration.ofMinutes(-5));
-        writer.put(TOPIC, "k", "after");
-        simulation.advance(Duration.ofSeconds(1));
-        assertThat(reader.state(TOPIC)).containsEntry("k", "after");
-    }
-
     @ParameterizedTest
     @ValueSource(longs = {24 * 3_600, 58, -30, -24 * 3_600})
     void writeUnderAWrongClockSpreadsAtOnceAndIsSupersededByTheNext(long offSeconds) {

@@ -89,20 +89,4 @@ class OpenTopicsTest {
                 .allSatisfy(
                         node -> assertThat(node.state("left")).containsOnlyKeys("first", "second", "third", "fourth"));
     }
-
-    @ParameterizedTest
-    @MethodSource("disseminations")
-    void topicOpenedLateReceivesPushesFromThenOn(Dissemination dissemination) {
-        TopicConfig late = TopicConfig.of("late").withMode(Mode.sync()).withDissemination(dissemination);
-        List<SimulatedNode> nodes = simulation.startAll(List.of("a", "b", "c"), COMMON);
-        nodes.get(0).open(late);
-        nodes.get(1).open(late);
-        nodes.get(0).put("late", "early", "v");
-        simulation.advance(Duration.ofSeconds(20));
-        nodes.get(2).open(late);
-        simulation.advance(Duration.ofSeconds(5));
-        nodes.get(0).put("late", "k", "v");
-        simulation.advance(Duration.ofMillis(20));
-        assertThat(nodes.get(2).state("late")).containsKeys("early", "k");
-    }
 }

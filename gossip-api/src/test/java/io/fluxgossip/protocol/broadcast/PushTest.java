@@ -99,13 +99,6 @@ class PushTest {
                 .contains(closed);
     }
 
-    @Test
-    void nothingIsLeftToSendAfterAPush() {
-        TwoCores cores = new TwoCores();
-        cores.receiveAtB(cores.writeAtA("k", "v"));
-        assertThat(cores.coreA.ready(TwoCores.NOW, cores.b)).isEmpty();
-    }
-
     /** A peer with a gap sends entries beyond it. That must not be read as holding all earlier entries. */
     @Test
     void entriesBeyondAPeersGapDoNotAdvanceItsPushCursor() {

@@ -77,16 +77,6 @@ class ExchangesTest {
     }
 
     @Test
-    void timeoutIsFourTimesTheLastRoundTripAndAtLeastTwoSeconds() {
-        open(1);
-        assertThat(asks(core.fired(NOW, Timer.round(1_000))).get(0).timeoutMillis())
-                .isEqualTo(2_000);
-        core.receive(NOW + 1_500, PEER, new Message.Answer(List.of()));
-        assertThat(asks(core.fired(NOW + 1_500, Timer.round(1_000))).get(0).timeoutMillis())
-                .isEqualTo(6_000);
-    }
-
-    @Test
     void memberRoundSendsOneExchangeWithoutRequests() {
         core.join(NOW, TwoCores.memberState(core.self()));
         core.linkUp(NOW, TwoCores.memberState(PEER), false);

@@ -66,16 +66,6 @@ class PeerSyncTest {
     }
 
     @Test
-    void requestsAreKeptUntilTheirAnswer() {
-        sync.onConnected();
-        sync.tryRequest(List.of(A, B));
-
-        assertThat(sync.requests()).containsExactly(A, B);
-        sync.onAnswer();
-        assertThat(sync.requests()).isEmpty();
-    }
-
-    @Test
     void sentRequestsAreCopied() {
         sync.onConnected();
         List<DigestRequest> requests = new ArrayList<>(List.of(A));

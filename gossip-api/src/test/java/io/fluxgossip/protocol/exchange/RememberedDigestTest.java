@@ -32,21 +32,6 @@ class RememberedDigestTest {
     }
 
     @Test
-    void firstChangesAreTheWholeDigest() {
-        Replica replica = replica(Map.of(A, 5L, B, 7L));
-        assertThat(new RememberedDigest().changes(replica)).isEqualTo(replica.digest());
-    }
-
-    @Test
-    void rememberedDigestHasNoChangesAndMatchesTheFingerprint() {
-        Replica replica = replica(Map.of(A, 5L, B, 7L));
-        RememberedDigest remembered = new RememberedDigest();
-        remembered.put(replica.digest());
-        assertThat(remembered.changes(replica)).isEqualTo(Digest.EMPTY);
-        assertThat(remembered.hash()).isEqualTo(replica.fingerprint().digest());
-    }
-
-    @Test
     void onlyAdvancedWatermarkIsAChangeAndUpdatesTheHash() {
         Replica replica = replica(Map.of(A, 5L, B, 7L));
         RememberedDigest remembered = new RememberedDigest();

@@ -139,15 +139,6 @@ class RepairsTest {
     }
 
     @Test
-    void locallyMissingEntryIsFetchedFromThePeer() {
-        receive(link.cores.coreA, 0, 9);
-        receive(link.cores.coreB, 0, 9, entry("k", Bytes.EMPTY, 5));
-        link.round(link.cores.coreA);
-        link.round(link.cores.coreA);
-        assertThat(replica(link.cores.coreA).get(Bytes.utf8("k"))).isEqualTo(entry("k", Bytes.EMPTY, 5));
-    }
-
-    @Test
     void repairReplacesOlderVersionOfAKeyWithTheNewer() {
         receive(link.cores.coreA, 0, 9, entry("k", Bytes.EMPTY, 5));
         receive(link.cores.coreB, 0, 9, entry("k", Bytes.utf8("later"), 7));

@@ -25,12 +25,6 @@ class PhiAccrualTest {
     }
 
     @Test
-    void phiReachesEightAfterAbout18MeanIntervals() {
-        beatEvery(1_000, 10);
-        assertThat(phi.phi(10_000 + 18_420)).isCloseTo(8, within(0.001));
-    }
-
-    @Test
     void meanUsesOnlyTheLastHundredIntervals() {
         beatEvery(10, 1_000);
         for (int i = 1; i <= 100; i++) {

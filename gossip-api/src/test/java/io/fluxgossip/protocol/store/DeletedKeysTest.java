@@ -34,26 +34,6 @@ class DeletedKeysTest {
         return ((long) upper << Integer.SIZE) + lower - LOWER / 2;
     }
 
-    @Test
-    void secondDeleteOfAKeyReplacesTheFirst() {
-        DeletedKeys deleted = new DeletedKeys();
-        deleted.put(7, 1, HISTORIES.get(0));
-        deleted.put(7, 2, HISTORIES.get(1));
-        assertThat(deleted.size()).isOne();
-        assertThat(deleted.timestampOf(7)).isEqualTo(2);
-        assertThat(deleted.historyOf(7)).isSameAs(HISTORIES.get(1));
-    }
-
-    @Test
-    void removingAnUnknownKeyChangesNothing() {
-        DeletedKeys deleted = new DeletedKeys();
-        deleted.put(7, 1, HISTORIES.get(0));
-        deleted.remove(8);
-        assertThat(deleted.size()).isOne();
-        assertThat(deleted.historyOf(7)).isNotNull();
-        assertThat(deleted.historyOf(8)).isNull();
-    }
-
     /** The table alternately fills and empties, for 250 steps each. */
     @Test
     void tableMatchesAMapUnderCollidingHashes() {

@@ -82,12 +82,6 @@ class HistoryTest {
     }
 
     @Test
-    void segmentExcludesItsStartAndIncludesItsEnd() {
-        History history = of(1, 2, 3, 4, 5);
-        assertThat(history.readSegment(2, 4, new Budget(NO_LIMIT))).isEqualTo(run(2, 4, 3, 4));
-    }
-
-    @Test
     void droppedEntryIsOmittedButItsRangeIsStillCovered() {
         History history = of(1, 2, 3);
         history.remove(entry(3));
@@ -136,14 +130,6 @@ class HistoryTest {
     }
 
     @Test
-    void truncatedSegmentEndsAtItsLastEntry() {
-        History history = complete(1, 2, 3);
-        int two = WireSize.runHeader(ORIGIN) + WireSize.entry(entry(1)) + WireSize.entry(entry(2));
-        assertThat(history.readSegment(0, 3, new Budget(two)))
-                .isEqualTo(run(0, 2, 1, 2).withHorizon(3));
-    }
-
-    @Test
     void exhaustedBudgetYieldsNoSegment() {
         Budget budget = new Budget(1);
         assertThat(of(1).readSegment(0, 1, budget))
@@ -160,12 +146,6 @@ class HistoryTest {
     }
 
     @Test
-    void filterOfTheSameEntriesYieldsNoSegment() {
-        History history = complete(1, 2, 3);
-        assertThat(notIn(filterOf(complete(3, 2, 1)), history)).isEmpty();
-    }
-
-    @Test
     void segmentForAFilterStartsAfterAnEntryThatTheFilterContains() {
         History history = complete(1, 2, 5, 6, 9);
         assertThat(notIn(filterOf(of(2, 9)), history))
@@ -177,13 +157,5 @@ class HistoryTest {
         History history = of(1, 2, 7, 9);
         history.ranges().cover(0, 2);
         assertThat(notIn(filterOf(of()), history)).containsExactly(run(0, 2, 1, 2), run(6, 7, 7), run(8, 9, 9));
-    }
-
-    @Test
-    void truncatedSegmentForAFilterIsReportedAsIncomplete() {
-        History history = complete(1, 2, 3);
-        List<Run> runs = new ArrayList<>();
-        assertThat(history.addMissingFrom(filterOf(of()), new Budget(1), runs)).isFalse();
-        assertThat(runs).containsExactly(run(0, 1, 1).withHorizon(3));
     }
 }

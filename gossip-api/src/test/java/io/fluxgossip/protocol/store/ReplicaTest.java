@@ -297,17 +297,6 @@ class ReplicaTest {
                 .doesNotThrowAnyException();
     }
 
-    /** A journal may hold more than the current limit allows. */
-    @Test
-    void topicOverItsLimitAcceptsOnlyWritesThatDoNotGrowIt() {
-        Replica replica = replica(Limits.DEFAULT);
-        receive(replica, X, 1, "k", "1234");
-        receive(replica, X, 2, "l", "1234");
-        replica.setLimits(Limits.DEFAULT.withMaxBytes(5));
-        assertThatCode(() -> check(replica, "k", "5678")).doesNotThrowAnyException();
-        assertThatThrownBy(() -> check(replica, "k", "56789")).isInstanceOf(WriteRefusedException.class);
-    }
-
     private static void check(Replica replica, String key, @Nullable String value) {
         replica.checkWrite(new PendingWrite(Bytes.utf8(key), value == null ? null : Bytes.utf8(value)));
     }

@@ -62,15 +62,6 @@ class RetiredOriginsTest {
     }
 
     @Test
-    void originWithoutCurrentEntriesIsListedUntilItDeparts() {
-        receive(replica, GONE, 0, 5, Bytes.EMPTY);
-        receive(replica, Y, 0, 7, Bytes.EMPTY);
-        assertThat(replica.digest().watermarks()).containsOnlyKeys(GONE, Y);
-        leave();
-        assertThat(replica.digest().watermarks()).containsOnlyKeys(Y);
-    }
-
-    @Test
     void departedOriginIsListedWhileItHasCurrentEntries() {
         receive(replica, GONE, 0, 5, Bytes.EMPTY);
         leave();

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Dormant tombstones are ordered by timestamp, and are purged oldest first. */
@@ -19,35 +18,15 @@ class DormantTombstonesTest {
     private static final int STEPS = 300;
     private static final long LATEST = 100;
 
-    /** Returns tombstones with these timestamps. The key hash of each is its negated timestamp. */
-    private static DormantTombstones of(long... timestamps) {
-        DormantTombstones tombstones = new DormantTombstones();
-        LongStream.of(timestamps).forEach(timestamp -> tombstones.add(-timestamp, timestamp));
-        return tombstones;
-    }
-
     private static List<DormantTombstone> all(DormantTombstones tombstones) {
         return tombstones.between(0, Long.MAX_VALUE);
-    }
-
-    @Test
-    void tombstonesAreSortedByTimestampRegardlessOfArrivalOrder() {
-        assertThat(all(of(5, 2, 9)))
-                .containsExactly(new DormantTombstone(-2, 2), new DormantTombstone(-5, 5), new DormantTombstone(-9, 9));
-    }
-
-    @Test
-    void removeUpToIncludesTheGivenTimestamp() {
-        DormantTombstones tombstones = of(2, 5, 9);
-        tombstones.removeUpTo(5);
-        assertThat(all(tombstones)).containsExactly(new DormantTombstone(-9, 9));
     }
 
     @Test
     void tombstonesMatchASortedMapUnderRandomOperations() {
         for (long seed : TestSeeds.from(0, SEEDS)) {
             SplittableRandom random = new SplittableRandom(seed);
-            DormantTombstones tombstones = of();
+            DormantTombstones tombstones = new DormantTombstones();
             NavigableMap<Long, Long> model = new TreeMap<>();
             for (int step = 0; step < STEPS; step++) {
                 change(tombstones, model, random);

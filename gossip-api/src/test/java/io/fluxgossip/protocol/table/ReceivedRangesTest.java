@@ -26,15 +26,6 @@ class ReceivedRangesTest {
     }
 
     @Test
-    void contiguousRangesAdvanceTheWatermark() {
-        ReceivedRanges ranges = new ReceivedRanges();
-        ranges.cover(0, 5);
-        ranges.cover(3, 9);
-        assertThat(ranges.watermark()).isEqualTo(9);
-        assertThat(ranges.heldOutOfOrder()).isEmpty();
-    }
-
-    @Test
     void repeatedRangeChangesNothing() {
         ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(0, 9);

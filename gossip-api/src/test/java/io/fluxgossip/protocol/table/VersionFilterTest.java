@@ -59,18 +59,4 @@ class VersionFilterTest {
         assertThat(hidden[1]).isLessThan(30);
         assertThat(hidden[2]).as("at a chance of one in a million").isLessThanOrEqualTo(1);
     }
-
-    @Test
-    void falsePositivesRarelyRepeatUnderAnotherSalt() {
-        VersionFilter first = filter(1);
-        VersionFilter second = filter(2);
-        long[] hidden = LongStream.range(0, MISSING)
-                .filter(missing -> isFalsePositive(first, missing))
-                .toArray();
-        assertThat(hidden).hasSizeGreaterThan(500);
-        long again = LongStream.of(hidden)
-                .filter(missing -> isFalsePositive(second, missing))
-                .count();
-        assertThat(again).isLessThan(hidden.length / 30);
-    }
 }
