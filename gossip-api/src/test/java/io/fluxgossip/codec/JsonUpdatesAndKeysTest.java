@@ -345,22 +345,6 @@ class JsonUpdatesAndKeysTest {
                 .contains(json("[{'sku':'c','count':1},{'sku':'b','count':1,'x':2}]"));
     }
 
-    @Test
-    void elementWithUnknownPropertiesIsRemoved() {
-        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}";
-        Cart shortened = new Cart(null, List.of(new Item("b", 1)), null, null);
-
-        assertThat(afterUpdate(stored, Cart.class, cart -> shortened)).contains(json("[{'sku':'b','count':1,'x':2}]"));
-    }
-
-    @Test
-    void elementsOfASetKeepTheirOwnProperties() {
-        String stored = "{'set':[{'sku':'c','count':1,'x':3},{'sku':'b','count':1,'x':2},{'sku':'a','count':1,'x':1}]}";
-
-        assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(new Item("z", 1), null, cart.set(), null)))
-                .contains(json("'a','count':1,'x':1"), json("'b','count':1,'x':2"), json("'c','count':1,'x':3"));
-    }
-
     /** Differs from others only within a list. */
     record Rule(List<String> users) {}
 

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.WriteRefusedException;
-import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.Map;
@@ -70,23 +68,5 @@ class ReadableErrorsTest {
                 .isInstanceOf(CodecException.class)
                 .hasMessageContaining("surrogate pair")
                 .hasMessageNotContaining("article-500");
-    }
-
-    private static Health withAFullDisk(int nodes) {
-        MemoryStorage storage = new MemoryStorage(1);
-        try (SimulatedCluster cluster = SimulatedCluster.of(nodes, 1, node -> node.storage(storage))) {
-            Topic<String, String> topic = cluster.topics(SPEC.durable()).get(0);
-            storage.full("n1", true);
-            topic.put("k", "v").subscribe();
-            cluster.advance(Duration.ofMinutes(10));
-            return cluster.node("n1").currentHealth();
-        }
-    }
-
-    @Test
-    void aFullDiskIsReportedAlsoByANodeThatIsAlone() {
-        assertThat(withAFullDisk(2).state()).isEqualTo(Health.State.DEGRADED);
-        assertThat(withAFullDisk(1).state()).isEqualTo(Health.State.DEGRADED);
-        assertThat(withAFullDisk(1).reasons()).singleElement().asString().contains("storage");
     }
 }

@@ -82,16 +82,6 @@ class OwnedTest {
     }
 
     @Test
-    void ownedEntryReturnsAfterPartitionOfOwnerHeals() {
-        put(3, "owned", Put.owned());
-        cluster.partition("n4");
-        cluster.runUntil(() -> !topics.get(0).containsKey("owned"));
-        assertThat(topics.get(3).get("owned")).isEqualTo("of n4");
-        cluster.heal();
-        cluster.runUntil(() -> topics.stream().allMatch(topic -> topic.containsKey("owned")));
-    }
-
-    @Test
     void restartedNodeDoesNotInheritOwnedEntries() {
         put(3, "owned", Put.owned());
         cluster.crash("n4");

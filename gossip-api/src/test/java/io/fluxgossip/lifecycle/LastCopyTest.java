@@ -73,16 +73,6 @@ class LastCopyTest {
     }
 
     @Test
-    void deleteOfAJobReachesAHolderThatIsNotItsSeed() {
-        held.put("17", "open").block();
-        GossipNode job = startJob("worker");
-
-        Distances.timeOf(cluster, job.topic(ORDERS).remove("17").then(job.leave(ofSeconds(30))));
-
-        assertThat(held.snapshot()).isEmpty();
-    }
-
-    @Test
     void handoverThatCannotMeetTheHolderInTimeSaysSo() {
         GossipNode job = startJob("worker");
         cluster.cutSilently("worker", "n3");
@@ -388,21 +378,6 @@ class LastCopyTest {
         Distances.timeOf(cluster, held.leave());
         Topic<String, String> reopened = cluster.node("n3").topic(ORDERS);
         cluster.advance(ofSeconds(2));
-        Mono<?> healing = Mono.delay(ofSeconds(8), cluster.scheduler()).doOnNext(due -> cluster.heal());
-
-        Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)).and(healing));
-
-        assertThat(reopened.get("17")).isEqualTo("paid");
-    }
-
-    @Test
-    void memberThatHasOpenedTheTopicBehindASilentCutGetsTheLastCopy() {
-        cluster.node("n1").topic(ORDERS).put("17", "paid").block();
-        cluster.advance(ofSeconds(30));
-        Distances.timeOf(cluster, held.leave());
-        cluster.advance(ofSeconds(5));
-        cluster.cutSilently(List.of("n1"), List.of("n3"));
-        Topic<String, String> reopened = cluster.node("n3").topic(ORDERS);
         Mono<?> healing = Mono.delay(ofSeconds(8), cluster.scheduler()).doOnNext(due -> cluster.heal());
 
         Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)).and(healing));

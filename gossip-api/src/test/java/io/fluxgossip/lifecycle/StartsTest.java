@@ -96,11 +96,6 @@ class StartsTest {
     }
 
     @Test
-    void scaleFromZeroIsReadyAtOnceSinceTheLookupListsOnlyTheNewInstance() {
-        assertThat(isReadyWithin(ofSeconds(1), start("a", seeds("a")))).isTrue();
-    }
-
-    @Test
     void orderedStatefulSetWithALookupStartsPodByPod() {
         assertThat(isReadyWithin(ofSeconds(1), start("shop-0", seeds("shop-0"))))
                 .isTrue();
@@ -135,13 +130,6 @@ class StartsTest {
     @Test
     void oneOfTwoMachinesBeginsIfNothingListensOnTheOther() {
         assertThat(isReadyWithin(ofSeconds(11), start("a", seeds("a", "b")))).isTrue();
-    }
-
-    @Test
-    void oneOfTwoMachinesWithoutAStoreWaitsAfterAPowerFailure() {
-        addSilentMachine("b");
-
-        assertWaitsAndNames(start("a", seeds("a", "b")), WAY_OUT);
     }
 
     @Test

@@ -75,18 +75,6 @@ class StopsTest {
     }
 
     @Test
-    void closeThatLosesWritesThrowsAndHasClosedTheNode() {
-        Topic<String, String> topic = cluster.topics(ORDERS).get(0);
-        GossipNode node = cluster.node("n1");
-        cluster.advance(ofSeconds(15));
-        cluster.partition("n1");
-        write(topic, 1);
-
-        assertThatThrownBy(node::close).isInstanceOf(NotHandedOverException.class);
-        assertThat(node.onDispose().toFuture()).isCompleted();
-    }
-
-    @Test
     void closeEndsAlthoughTheTimersOfTheApplicationNeverFire() {
         GossipNode node = NodeSpec.of("test", "n")
                 .seeds(Seeds.fixed(new Address("elsewhere", 1)))

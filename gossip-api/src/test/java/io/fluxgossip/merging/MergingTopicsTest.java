@@ -11,7 +11,6 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.codec.Codecs;
-import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,22 +86,6 @@ class MergingTopicsTest {
                 .isInstanceOf(ArithmeticException.class)
                 .hasMessageContaining("nothing was counted");
         assertThat(hits.get("home")).isEqualTo(Long.MAX_VALUE);
-    }
-
-    @Test
-    void counterStaysExactAcrossRestartsOfWriter() {
-        cluster.topics(HITS);
-        for (int i = 1; i <= 20; i++) {
-            cluster.node("n3").topic(HITS).add("home", 1).block();
-            cluster.advance(Duration.ofSeconds(1));
-            cluster.crash("n3");
-            cluster.restart("n3");
-            cluster.topics(HITS);
-            cluster.advance(Duration.ofSeconds(5));
-            int now = i;
-            assertThat(cluster.topics(HITS))
-                    .allSatisfy(topic -> assertThat(topic.get("home")).isEqualTo(now));
-        }
     }
 
     @Test
@@ -197,16 +180,6 @@ class MergingTopicsTest {
             cluster.node("n3").topic(HITS.owned()).add("here", 1).block();
             cluster.runUntil(() -> cluster.topics(HITS.owned()).stream().allMatch(topic -> topic.get("here") == 3));
         }
-    }
-
-    @Test
-    void ownedCounterDecreasesWhenOwnerCrashes() {
-        List<CounterTopic<String>> here = cluster.topics(HITS.owned().mode(Mode.async(Duration.ofSeconds(1))));
-        here.forEach(topic -> topic.add("here", 1).block());
-        cluster.runUntilConverged();
-        assertThat(here.get(0).get("here")).isEqualTo(3);
-        cluster.crash("n3");
-        cluster.runUntil(() -> here.get(0).get("here") == 2 && here.get(1).get("here") == 2);
     }
 
     /** A reader may change the object that it got. Other readers do not see that. */

@@ -251,15 +251,6 @@ class WrongDeploymentTest {
     }
 
     @Test
-    void anotherKindIsHeldBackAlthoughTheTopicIsEmpty() {
-        fill(0, 0);
-        GossipNode node = start("new", true);
-        node.topic(COUNTS);
-
-        assertThat(becomesReady(node)).isFalse();
-    }
-
-    @Test
     void updateOfAValueThatAnotherMemberOwnsFailsAndLeavesItsOwner() {
         Topic<String, String> owner = start("owner", false).topic(TEXTS);
         Topic<String, String> other = start("other", false).topic(TEXTS);

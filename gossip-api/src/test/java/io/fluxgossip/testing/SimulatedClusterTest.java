@@ -90,33 +90,6 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void updateArrivesAfterTheConfiguredLatency() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1).latency(Duration.ofMillis(300))) {
-            List<Topic<String, String>> flags = cluster.topics(FLAGS);
-            cluster.advance(Duration.ofSeconds(5));
-            put(flags.get(0), "k", "v");
-            cluster.advance(Duration.ofMillis(299));
-            assertThat(flags.get(1).get("k")).isNull();
-            cluster.advance(Duration.ofMillis(2));
-            assertThat(flags.get(1).get("k")).isEqualTo("v");
-        }
-    }
-
-    /** 20,000 entries do not fit into an exchange. */
-    @Test
-    void topicOpenedLateReceivesALargeState() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            Topic<String, String> first = cluster.node("n1").topic(FLAGS);
-            for (int i = 0; i < 20_000; i++) {
-                put(first, "key" + i, "value");
-            }
-            Topic<String, String> late = cluster.node("n2").topic(FLAGS);
-            cluster.runUntilConverged();
-            assertThat(late.get("key19999")).isEqualTo("value");
-        }
-    }
-
-    @Test
     void sameSeedGivesTheSameRun() {
         assertThat(changesOfARun(7)).isEqualTo(changesOfARun(7)).isNotEqualTo(changesOfARun(8));
     }

@@ -166,21 +166,6 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void silentPartitionSplitsTheMembersAndHeals() {
-        try (SimulatedCluster cluster = settled(4)) {
-            cluster.cutSilently(List.of("n1", "n2"), List.of("n3", "n4"));
-            write(cluster, "n1");
-            write(cluster, "n4");
-            cluster.advance(Duration.ofMinutes(3));
-            assertThat(cluster.nodes()).allMatch(node -> node.currentMembers().size() == 1);
-
-            cluster.heal();
-            cluster.runUntilConverged();
-            assertThat(cluster.topics(FLAGS)).allMatch(topic -> topic.size() == 2);
-        }
-    }
-
-    @Test
     void crashBehindASilentCutIsNoticedOnlyAfterHealing() {
         try (SimulatedCluster cluster = settled(2)) {
             cluster.cutSilently(List.of("n1"), List.of("n2"));

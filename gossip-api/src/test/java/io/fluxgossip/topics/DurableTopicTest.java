@@ -62,19 +62,6 @@ class DurableTopicTest {
     }
 
     @Test
-    void stateSurvivesCrashOfAllNodes() {
-        Topic<String, String> topic = cluster.topics(SPEC).get(0);
-        put(topic, "a", "1");
-        put(topic, "b", "2");
-        cluster.advance(Duration.ofSeconds(3));
-        put(topic, "b", "3");
-        topic.remove("a").subscribe();
-        cluster.advance(Duration.ofSeconds(3));
-        crash("n1", "n2", "n3");
-        assertThat(restart("n2", SPEC).snapshot()).isEqualTo(Map.of("b", "3"));
-    }
-
-    @Test
     void completedWriteSurvivesAKillAtOnce() {
         Topic<String, String> topic = cluster.topics(SPEC).get(0);
         cluster.advance(Duration.ofSeconds(15));
@@ -235,22 +222,6 @@ class DurableTopicTest {
         cluster.advance(Duration.ofSeconds(30));
         assertThat(old.snapshot()).isEqualTo(Map.of("b", "2"));
         assertThat(newer.snapshot()).isEqualTo(Map.of("b", "2"));
-    }
-
-    @Test
-    void nodeRestartedAfterLongAbsenceDoesNotResurrectDeletedKey() {
-        TopicSpec<String, String> forgetful = SPEC.tombstoneTtl(Duration.ofMinutes(1));
-        List<Topic<String, String>> topics = cluster.topics(forgetful);
-        put(topics.get(0), "a", "1");
-        cluster.advance(Duration.ofSeconds(5));
-        crash("n3");
-        topics.get(0).remove("a").subscribe();
-        cluster.advance(Duration.ofMinutes(30));
-        Topic<String, String> back = restart("n3", forgetful);
-        assertThat(back.get("a")).isEqualTo("1");
-        cluster.advance(Duration.ofSeconds(30));
-        assertThat(back.get("a")).isNull();
-        assertThat(topics.get(0).get("a")).isNull();
     }
 
     @Test

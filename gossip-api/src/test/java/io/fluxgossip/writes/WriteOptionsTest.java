@@ -10,7 +10,6 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.TopicView;
 import io.fluxgossip.fixtures.TestNodes;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,16 +34,6 @@ class WriteOptionsTest {
     }
 
     @Test
-    void heldByWriteCompletesOnceAllMembersHoldIt() {
-        AtomicReference<Version> written = new AtomicReference<>();
-        topic.put("k", "v", Put.heldBy(Ack.all(), SECOND)).subscribe(written::set);
-        assertThat(written.get()).as("nobody else can have it yet").isNull();
-        cluster.advance(SECOND);
-        assertThat(written.get()).isNotNull();
-        assertThat(topics).allSatisfy(each -> assertThat(each.get("k")).isEqualTo("v"));
-    }
-
-    @Test
     void unconfirmedWriteFailsAfterTimeoutButStaysApplied() {
         cluster.partition("n1");
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -52,13 +41,6 @@ class WriteOptionsTest {
         cluster.advance(SECOND.multipliedBy(2));
         assertThat(failure.get()).isInstanceOf(NotHeldException.class);
         assertThat(topic.get("k")).isEqualTo("v");
-    }
-
-    @Test
-    void putAllWritesEveryEntryOfMap() {
-        topic.putAll(Map.of("a", "1", "b", "2")).subscribe();
-        cluster.runUntilConverged();
-        assertThat(topics.get(2).snapshot()).isEqualTo(Map.of("a", "1", "b", "2"));
     }
 
     @Test

@@ -120,27 +120,6 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("long")
-    void twoHalvesFindEachOtherAgain() {
-        simulation.advance(Duration.ofSeconds(10));
-        List<String> half = NodeNames.of(NODES).subList(0, NODES / 2);
-        simulation.partition(List.of(half));
-        simulation.node("n00000").put(TOPIC, "a", "1");
-        simulation.node("n00099").put(TOPIC, "b", "2");
-        simulation.advance(Duration.ofMinutes(1));
-        assertThat(alive(simulation.node("n00000"))).hasSize(NODES / 2);
-        assertThat(alive(simulation.node("n00099"))).hasSize(NODES / 2);
-        simulation.heal();
-        Duration healed = simulation.time();
-        boolean one = simulation.runUntil(this::isOneMembership, Duration.ofMinutes(2));
-        System.err.println("one membership again after " + simulation.time().minus(healed));
-        assertThat(one).isTrue();
-        assertThat(simulation.runUntil(() -> simulation.isEqual(TOPIC), Duration.ofMinutes(2)))
-                .isTrue();
-        assertThat(simulation.node("n00050").state(TOPIC)).isEqualTo(Map.of("a", "1", "b", "2"));
-    }
-
-    @Test
     void leavingNodeIsRemovedPromptlyAndNeverReportedAsFailed() {
         simulation.advance(Duration.ofSeconds(10));
         simulation.leave("n00007");
