@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,10 @@ class BusyKeysTest {
             TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).mode(Mode.async(ofSeconds(1)));
 
     private final MeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4, TestSeeds.one(), node -> node.meters(meters));
+
     private final List<Topic<String, String>> copies = cluster.topics(PRICES);
     private final MessageTally tally = new MessageTally(message -> 1);
     private final Random random = new Random(TestSeeds.one());
@@ -51,11 +54,6 @@ class BusyKeysTest {
         cluster.add("other");
         cluster.latency(ofMillis(25)).advance(ofSeconds(15));
         Access.parts(cluster, ClusterHooks.class).onMessage(tally);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private void write(Duration time, int pauseMillis) {

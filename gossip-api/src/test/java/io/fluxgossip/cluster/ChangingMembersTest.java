@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,12 +35,8 @@ class ChangingMembersTest {
     /** More members than twice {@link #MAX_LINKS}, so that each is connected to its neighbours only. */
     private static final int LARGE = SampleSize.of(40, 50);
 
+    @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** Starts a cluster, and waits until the connections of its start have closed. */
     private void start(int nodes) {

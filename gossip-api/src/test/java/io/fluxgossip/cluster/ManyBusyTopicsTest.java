@@ -12,7 +12,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A topic is repaired although the digests of other busy topics fill each answer. */
@@ -21,13 +21,10 @@ class ManyBusyTopicsTest {
     private final List<TopicSpec<String, String>> specs = IntStream.range(100, 160)
             .mapToObj(i -> TopicSpec.of("t" + i, Codec.utf8(), Codec.utf8()).mode(Mode.async(ofSeconds(1))))
             .toList();
+
+    @AutoClose
     private final SimulatedCluster cluster =
             SimulatedCluster.of(4, 1, node -> node.deltaBytes(2_048)).latency(ofMillis(1), ofMillis(3));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void writeToAllTopicsFor(int seconds) {
         for (int tick = 0; tick < 2 * seconds; tick++) {

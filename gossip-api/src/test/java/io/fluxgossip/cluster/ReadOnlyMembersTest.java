@@ -39,7 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,15 +56,12 @@ class ReadOnlyMembersTest {
     private static final Rights RULE = Rights.readOnly(name -> name.startsWith("reader"));
 
     private final MeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
             2,
             TestSeeds.one(),
             node -> node.seeds(Seeds.fixed(new Address("n1", 1))).rights(RULE).meters(meters));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** Adds members to the two writers, and returns the topic of each node, first those of the writers. */
     private List<Topic<String, String>> grow(int writers, int readers, TopicSpec<String, String> spec) {

@@ -13,7 +13,7 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,19 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("virtual-time")
 class ReusedAddressTest {
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
             2,
             1,
             node -> node.seeds(Seeds.fixed(new Address("n1", 1)))
                     .detection(Detection.probing().withForgetAfter(Duration.ofMinutes(3))));
+
     private final GossipNode production = cluster.node("n1");
     private final Address reused = cluster.node("n2").address();
     private final GossipNode staging = cluster.add("staging-1", node -> node.seeds(Seeds.none()));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** Returns the members of production, two minutes after a node with this name has started at the address. */
     private List<String> membersAfterReuse(int secondsLater, String name, Seeds seeds) {

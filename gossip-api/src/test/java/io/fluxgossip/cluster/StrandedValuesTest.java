@@ -21,7 +21,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,15 +33,12 @@ class StrandedValuesTest {
     private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
     private static final String REASON = "values of topic 'flags' that the writers lack";
 
+    @AutoClose
     private final LogLines log = new LogLines();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1, TestSeeds.one(), node -> node.rights(Rights.readOnly(name -> name.startsWith("reader"))));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-        log.close();
-    }
 
     private void start(TopicSpec<String, String> spec, int readers) {
         cluster.node("n1").topic(spec).put("sale", "on").block();

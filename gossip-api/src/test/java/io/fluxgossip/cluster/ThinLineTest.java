@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,14 +49,11 @@ class ThinLineTest {
     /** Number of values of 1 kB that the line carries in a second. */
     private static final int VALUES_PER_SECOND = 220;
 
+    @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private long bytesOnLine;
     private int writes;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private static TopicSpec<String, byte[]> spec(String name, String mode) {
         return TopicSpec.of(name, Codec.utf8(), Codec.bytes())

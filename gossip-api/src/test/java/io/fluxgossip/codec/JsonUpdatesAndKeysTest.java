@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -42,17 +42,14 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("virtual-time")
 class JsonUpdatesAndKeysTest {
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+
     private final Topic<String, String> texts = cluster.node("n1").topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
     private final String mapper;
 
     JsonUpdatesAndKeysTest(String mapper) {
         this.mapper = mapper;
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     /** One line of a cart. */

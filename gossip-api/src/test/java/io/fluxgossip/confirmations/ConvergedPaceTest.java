@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,15 +31,12 @@ class ConvergedPaceTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private final List<Long> writtenMillis = new ArrayList<>();
     private final List<Long> delays = new ArrayList<>();
     private int requestsOfFirst;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** Starts members with a round trip of 2 ms, and returns the topic of the first. */
     private Topic<String, String> start(int members) {

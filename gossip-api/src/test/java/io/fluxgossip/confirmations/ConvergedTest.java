@@ -36,7 +36,7 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,12 +55,9 @@ class ConvergedTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final SimulatedCluster cluster = SimulatedCluster.of(5, 7, node -> node.meters(meters));
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(5, 7, node -> node.meters(meters));
 
     private static <K, V> List<Map<K, V>> follow(Flux<Snapshot<K, V>> states) {
         List<Map<K, V>> seen = new ArrayList<>();

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,12 +40,8 @@ class ReceiptsTest {
     private static final TopicSpec<String, String> SPEC =
             TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).mode(Mode.sync());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 7);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private static Version put(Topic<String, String> topic, String key) {
         return Objects.requireNonNull(topic.put(key, "v").block());

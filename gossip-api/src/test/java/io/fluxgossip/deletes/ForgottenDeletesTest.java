@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,17 +36,14 @@ class ForgottenDeletesTest {
             TopicSpec.of("t", Codec.utf8(), Codec.utf8()).maxTombstones(100);
 
     private final MemoryStorage disks = new MemoryStorage(1);
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3,
             1,
             node -> node.storage(disks)
                     .rights(Rights.readOnly("reader"::equals))
                     .detection(Detection.probing().withForgetAfter(ofMinutes(30))));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private static void write(Topic<String, String> topic, String prefix, Put options) {
         IntStream.range(0, 20).forEach(i -> topic.put(prefix + i, "v", options).block());

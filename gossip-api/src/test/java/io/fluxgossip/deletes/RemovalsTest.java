@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,14 +45,11 @@ class RemovalsTest {
             TopicSpec.of("maxima", Codec.utf8(), Codec.utf8()).merging(Merges.max());
 
     private final MemoryStorage disks = new MemoryStorage(1);
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
                     3, 1, node -> node.storage(disks).heapBudget(8 << 20))
             .latency(ofMillis(2));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     // The keys of deletes
 

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -29,16 +29,14 @@ class EventLossesTest {
     private static final Duration LIMIT = ofSeconds(60);
     private static final EventSpec<String> SPEC = TopicSpec.events("orders", Codec.utf8());
 
+    @AutoClose
     private final LogLines log = new LogLines();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+
     private final EventTopic<String> sender = cluster.node("n1").topic(SPEC);
     private final List<Event<String>> seen = new ArrayList<>();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-        log.close();
-    }
 
     private void publish(int events) {
         sender.publishAll(Flux.range(0, events).map(String::valueOf)).block(LIMIT);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,17 +34,16 @@ class LimitMetersTest {
     private static final Duration LIMIT = ofSeconds(60);
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final LogLines log = new LogLines();
+
     private final MeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private final SimulatedCluster cluster =
             SimulatedCluster.of(1, 1, spec -> spec.meters(meters).heapBudget(200_000));
-    private final GossipNode node = cluster.node("n1");
 
-    @AfterEach
-    void close() {
-        cluster.close();
-        log.close();
-    }
+    private final GossipNode node = cluster.node("n1");
 
     private Map<String, Integer> refused() {
         return meters.get(GossipMeter.WRITES_REFUSED).functionCounters().stream()

@@ -14,7 +14,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,14 +27,11 @@ class LogLevelsTest {
 
     private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final LogLines log = LogLines.ofAllLevels();
-    private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-        log.close();
-    }
+    @AutoClose
+    private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
 
     private Topic<String, String> start(int nodes) {
         cluster.close();

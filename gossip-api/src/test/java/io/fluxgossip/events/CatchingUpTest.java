@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +30,7 @@ class CatchingUpTest {
 
     private static final EventSpec<byte[]> ORDERS = TopicSpec.events("orders", Codec.bytes());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
 
     @BeforeEach
@@ -37,11 +38,6 @@ class CatchingUpTest {
         cluster.node("n3").leave().subscribe();
         cluster.advance(ofSeconds(3));
         cluster.latency(ofMillis(40));
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     /** Publishes events of 1 kB, in steps of 10 ms. */

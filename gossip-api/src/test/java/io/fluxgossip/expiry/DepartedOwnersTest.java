@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,12 +26,8 @@ class DepartedOwnersTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("presence", Codec.utf8(), Codec.utf8());
     private static final String VALUE = "v".repeat(1_000);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.heapBudget(3_000_000));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     static Stream<TopicSpec<String, String>> topicsWithRoomForAbout2000() {
         return Stream.of(

@@ -13,7 +13,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,13 +27,10 @@ class OwnedTest {
     private static final TopicSpec<String, String> SPEC =
             TopicSpec.of("presence", Codec.utf8(), Codec.utf8()).mode(Mode.sync());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4, 3);
-    private final List<Topic<String, String>> topics = cluster.topics(SPEC);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final List<Topic<String, String>> topics = cluster.topics(SPEC);
 
     private void put(int node, String key, Put how) {
         topics.get(node).put(key, "of n" + (node + 1), how).block();

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,13 +48,10 @@ class LastCopyTest {
 
     private static final TopicSpec<String, String> ORDERS = TopicSpec.of("orders", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4, TestSeeds.one());
-    private final Topic<String, String> held = cluster.node("n3").topic(ORDERS);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final Topic<String, String> held = cluster.node("n3").topic(ORDERS);
 
     private GossipNode startJob(String name) {
         cluster.advance(ofSeconds(15));

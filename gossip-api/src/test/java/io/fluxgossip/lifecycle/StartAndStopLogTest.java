@@ -17,7 +17,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,19 +27,17 @@ class StartAndStopLogTest {
 
     private static final int KEYS = 5;
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+
     private final List<SetTopic<String, String>> sets =
             cluster.topics(TopicSpec.set("set", Codec.utf8(), Codec.utf8()));
     private final List<CounterTopic<String>> counters = cluster.topics(TopicSpec.counter("counters", Codec.utf8()));
     private final List<SiblingsTopic<String, String>> siblings =
             cluster.topics(TopicSpec.siblings("siblings", Codec.utf8(), Codec.utf8()));
-    private final LogLines log = LogLines.ofAllLevels();
 
-    @AfterEach
-    void close() {
-        log.close();
-        cluster.close();
-    }
+    @AutoClose
+    private final LogLines log = LogLines.ofAllLevels();
 
     /** Each node writes each key in turn, so the cleanup deletes replaced cells. */
     private void writeOnAllNodes() {

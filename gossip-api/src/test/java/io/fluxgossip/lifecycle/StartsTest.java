@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,15 +38,11 @@ class StartsTest {
     private static final String WAY_OUT = "fluxgossip.join-unanswered-timeout";
 
     /** Its node n1 takes no part unless it is named as a seed, and opens no topic. */
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
 
+    @AutoClose
     private final LogLines log = new LogLines();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-        log.close();
-    }
 
     private static UnaryOperator<NodeSpec> seeds(String... names) {
         return node -> node.seeds(

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,12 +38,8 @@ class StopsTest {
 
     private static final TopicSpec<String, String> ORDERS = TopicSpec.of("orders", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     static Stream<Mode> modes() {
         return Stream.of(Mode.sync(), Mode.async(ofMinutes(1)));

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +48,8 @@ class FullNodeTest {
     private static final String VALUE = "v".repeat(1_000);
 
     private UnaryOperator<NodeSpec> tuning = UnaryOperator.identity();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4, 1, node -> tuning.apply(node));
 
     /** The limits, each for a given number of values. */
@@ -66,11 +68,6 @@ class FullNodeTest {
         int toReceive(int values) {
             return this == HEAP_BUDGET ? values : values / SHARES;
         }
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private Topic<String, String> restartWithRoomFor(

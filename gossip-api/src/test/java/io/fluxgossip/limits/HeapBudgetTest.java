@@ -14,7 +14,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.testing.SimulatedCluster;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,13 +23,10 @@ import reactor.core.publisher.Mono;
 class HeapBudgetTest {
     private static final int BUDGET = 1 << 20;
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1, node -> node.heapBudget(BUDGET));
-    private final GossipNode node = cluster.node("n1");
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final GossipNode node = cluster.node("n1");
 
     private Topic<String, String> topic(String name) {
         return node.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8()));

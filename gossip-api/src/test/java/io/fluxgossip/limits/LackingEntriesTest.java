@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -28,14 +28,11 @@ class LackingEntriesTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("tokens", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+
     private final Topic<String, String> writer = cluster.node("n1").topic(SPEC);
     private final GossipNode small = cluster.node("n2");
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void overfill(TopicSpec<String, String> ofSmall) {
         cluster.runUntil(small.topic(ofSmall).ready().toFuture()::isDone);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +34,9 @@ class LongRepairsTest {
 
     private static final long SLICE_MILLIS = 500;
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1).latency(ofMillis(2));
+
     private final MessageTally tally = new MessageTally(message -> 1);
 
     LongRepairsTest() {
@@ -42,11 +44,6 @@ class LongRepairsTest {
             cluster.add(name, node -> node.timers(new SlowSlices(cluster.scheduler(), SLICE_MILLIS)));
         }
         Access.parts(cluster, ClusterHooks.class).onMessage(tally);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private Topic<String, String> open(String node, String topic) {

@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -46,13 +46,11 @@ class OldClusterTest {
             TopicSpec.siblings("notes", Codec.utf8(), Codec.utf8()).owned();
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.meters(meters));
-    private final GossipNode first = cluster.node("n1");
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.meters(meters));
+
+    private final GossipNode first = cluster.node("n1");
 
     private void leave(String name) {
         cluster.runUntil(cluster.node(name).leave().toFuture()::isDone);

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -32,6 +32,7 @@ class QuietTopicTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int FLOOD = 20_000;
 
+    @AutoClose("dispose")
     private final GossipNode node = NodeSpec.of("test", "n")
             .timers(VirtualTimeScheduler.create())
             .delivery(Schedulers.immediate())
@@ -39,16 +40,12 @@ class QuietTopicTest {
             .start(new NoNetwork())
             .blockOptional(LIMIT)
             .orElseThrow();
+
     private final Topic<String, String> flooded = node.topic(TopicSpec.of("flooded", Codec.utf8(), Codec.utf8()));
     private final Topic<String, String> quiet =
             node.topic(TopicSpec.of("quiet", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite()));
     private final Version written = Objects.requireNonNull(quiet.put("k", "v").block(LIMIT));
     private final CompletableFuture<Integer> counted = new CompletableFuture<>();
-
-    @AfterEach
-    void close() {
-        node.dispose();
-    }
 
     /** Subscribes while a flood is queued, and returns how much of the flood was applied before the first element. */
     private int writesBeforeFirstElementOf(Mono<?> before, Publisher<?> stream) {

@@ -20,7 +20,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import io.fluxgossip.time.SteppedTime;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,12 +30,8 @@ class DepartedCounterWriterTest {
 
     private static final int COUNTERS = 3_000;
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(2));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private List<CounterTopic<String>> countOnTheLastNode(Mode mode) {
         List<CounterTopic<String>> all =

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
@@ -46,12 +46,8 @@ class MergingTopicsTest {
                             "int", i -> Codec.utf8().encode(String.valueOf(i)), b -> Integer.valueOf(b.toUtf8())))
             .merging(Math::max);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 7);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void cutAndHeal(Runnable meanwhile) {
         cluster.partition("n1");

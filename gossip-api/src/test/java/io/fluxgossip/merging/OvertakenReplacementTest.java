@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,15 +46,13 @@ class OvertakenReplacementTest {
     private static final int USERS = 40;
 
     private final MemoryStorage disks = new MemoryStorage(1);
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
                     4, 1, node -> node.storage(disks).deltaBytes(512))
             .latency(ofMillis(1), ofMillis(5));
-    private final List<Change.Removed<String, List<String>>> removals = new ArrayList<>();
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final List<Change.Removed<String, List<String>>> removals = new ArrayList<>();
 
     private List<SiblingsTopic<String, String>> loggedIn(MergingSpec<SiblingsTopic<String, String>> spec) {
         List<SiblingsTopic<String, String>> all = cluster.topics(spec);

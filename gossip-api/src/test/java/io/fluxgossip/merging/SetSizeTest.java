@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,12 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The size of a set is the number of elements that it iterates, and costs only the elements that have changed. */
 class SetSizeTest {
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** An element of the older version. */
     record Guest(String name) {}

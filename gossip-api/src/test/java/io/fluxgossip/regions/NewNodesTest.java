@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,17 +40,14 @@ class NewNodesTest {
     private static final TopicSpec<String, String> PRICES = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());
     private static final List<String> NEW_NODES = List.of("a", "z");
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(9, TestSeeds.one());
+
     private final List<String> earlier =
             cluster.nodes().stream().map(node -> node.id().name()).toList();
     private final List<Address> seeds = Stream.of("n1", "a", "z")
             .map(name -> new Address(name, cluster.node("n1").address().port()))
             .toList();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** Only the lookup of the second node is disturbed, so the first one connects to it meanwhile. */
     @ParameterizedTest

@@ -38,7 +38,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -58,18 +58,16 @@ class ShardsTest {
     private static final TopicSpec<String, String> SPEC = TestNodes.SPEC.maxKeys(200_000);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1, node -> node.meters(meters));
+
     private final List<String> log = new ArrayList<>();
 
     /** How often each row runs now, and the highest of these numbers so far. */
     private final Map<String, Integer> running = new HashMap<>();
 
     private int mostRunning;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private Mono<Void> logged(GossipNode node, Mono<?> work) {
         return work.doFirst(() -> log.add("start " + node.id().name()))

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -28,7 +28,10 @@ import reactor.core.publisher.Flux;
 class DecodingCostsTest {
 
     private final AtomicInteger decoded = new AtomicInteger();
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private final Topic<Integer, String> topic = cluster.node("n1")
             .topic(TopicSpec.of(
                     "orders",
@@ -45,11 +48,6 @@ class DecodingCostsTest {
         putAll("old");
         cluster.advance(ofSeconds(30));
         decoded.set(0);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private void putAll(String value) {

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.CoreSubscriber;
@@ -48,14 +48,11 @@ class StreamCostsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
+    @AutoClose("dispose")
     private final GossipNode node =
             NodeSpec.of("test", "n").start(new NoNetwork()).blockOptional(LIMIT).orElseThrow();
-    private final Topic<String, String> topic = node.topic(TestNodes.SPEC);
 
-    @AfterEach
-    void close() {
-        node.dispose();
-    }
+    private final Topic<String, String> topic = node.topic(TestNodes.SPEC);
 
     /** Returns the bytes allocated per put, after a warm-up that loads all classes. */
     private long bytesPerPut() {

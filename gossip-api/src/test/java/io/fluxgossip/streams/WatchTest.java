@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -21,7 +21,9 @@ class WatchTest {
 
     private static final Duration MOMENT = Duration.ofMillis(1);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private final Topic<String, String> topic = cluster.topics(TestNodes.SPEC).get(0);
     private final List<String> received = new ArrayList<>();
 
@@ -29,11 +31,6 @@ class WatchTest {
     void write() {
         put("eu/tea", "1");
         put("us/tea", "2");
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private void put(String key, String value) {

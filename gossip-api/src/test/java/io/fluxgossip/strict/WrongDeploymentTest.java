@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,12 +57,9 @@ class WrongDeploymentTest {
             TopicSpec.events("t", Codec.utf8()).keep(ofMinutes(10));
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
 
     private Topic<String, String> fill(int readable, int unreadable) {
         cluster.node("n2").topic(TEXTS);

@@ -16,21 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests the methods that return the current state of a topic or node immediately. */
 class DirectReadsTest {
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 3);
+
     private final List<Topic<String, String>> topics =
             cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).maxKeys(2));
     private final Topic<String, String> topic = topics.get(0);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void keysAndSnapshotExcludeDeletedKey() {

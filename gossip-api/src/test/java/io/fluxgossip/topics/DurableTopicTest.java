@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -39,12 +39,9 @@ class DurableTopicTest {
             TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable();
 
     private final MemoryStorage storage = new MemoryStorage(1);
-    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.storage(storage));
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.storage(storage));
 
     private void crash(String... names) {
         for (String name : names) {

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,18 +33,15 @@ class ModeSwitchesTest {
     private static final Mode OF_CLUSTER = Mode.async(ofSeconds(5));
     private static final Mode OWN = Mode.async(ofSeconds(7));
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 7);
+
     private final Topic<String, String> first = cluster.topics(SPEC).get(0);
 
     @BeforeEach
     void switchTheCluster() {
         first.switchTo(OF_CLUSTER, Scope.CLUSTER).block();
         cluster.advance(ofMinutes(1));
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private Topic<String, String> redeploy(String name, TopicSpec<String, String> spec) {

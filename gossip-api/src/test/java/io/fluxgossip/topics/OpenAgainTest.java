@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The errors of opening a topic that is open with another spec, or is being closed. */
@@ -29,13 +29,10 @@ class OpenAgainTest {
 
     private static final TopicSpec<String, String> SPEC = TestNodes.SPEC;
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-    private final GossipNode node = cluster.node("n1");
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final GossipNode node = cluster.node("n1");
 
     @Test
     void errorNamesEachSettingThatDiffers() {

@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,14 +57,12 @@ class StaleAfterTest {
     private static final Duration JUST_OVER_LIMIT = LIMIT.plusMillis(10);
 
     private final MeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private List<Topic<String, String>> topics = List.of();
     private int writes;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void start(int nodes, IntFunction<TopicSpec<String, String>> specs) {
         start(nodes, specs, node -> node);

@@ -37,7 +37,7 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +64,8 @@ class StorageFaultsTest {
     private final Set<Long> generationsWithAnEnd = new TreeSet<>();
     private int largestJournalBytes;
     private boolean hasRoom = true;
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1, 1, node -> node.storage((name, id) -> disk.open(name, id).map(Changed::new)));
 
@@ -102,11 +104,6 @@ class StorageFaultsTest {
                     .apply(super.forget(topic, olderThan))
                     .doOnSuccess(done -> bytesByGeneration.headMap(olderThan).clear());
         }
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private Topic<String, String> filled(TopicSpec<String, String> spec) {

@@ -19,7 +19,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,14 +32,11 @@ class SwitchToFasterModeTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
     private static final Mode ASYNC = Mode.async(ofSeconds(10));
 
+    @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private int entries;
     private int announcements;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private List<Topic<String, String>> start(int members, TopicSpec<String, String> spec) {
         cluster.close();

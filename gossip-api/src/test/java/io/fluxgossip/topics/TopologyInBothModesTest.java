@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,15 +48,12 @@ class TopologyInBothModesTest {
     private static final TopicSpec<String, String> LINE = PLAIN.topology(Topology.line());
     private static final Mode ASYNC = Mode.async(ofSeconds(1));
 
+    @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private List<Topic<String, String>> topics = List.of();
     private int entries;
     private int betweenNeighbours;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void start(long seed, IntFunction<TopicSpec<String, String>> specs, UnaryOperator<NodeSpec> settings) {
         cluster.close();

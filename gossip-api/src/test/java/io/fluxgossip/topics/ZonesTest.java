@@ -45,7 +45,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +60,9 @@ class ZonesTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());
     private static final Duration PROMPT = ofMillis(20);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1).latency(ofMillis(1));
+
     private final Map<String, String> zones = new HashMap<>();
     private final Map<String, Topic<String, String>> topics = new TreeMap<>();
 
@@ -80,11 +82,6 @@ class ZonesTest {
                 relays.merge(to, 1, Integer::sum);
             }
         });
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private GossipNode add(String name, UnaryOperator<NodeSpec> settings) {

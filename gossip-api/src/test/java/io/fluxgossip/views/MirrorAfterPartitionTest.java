@@ -10,7 +10,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,13 +22,10 @@ class MirrorAfterPartitionTest {
 
     private static final TopicSpec<String, String> COPY = TopicSpec.of("copy", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-    private final List<Topic<String, String>> copies = cluster.topics(COPY);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final List<Topic<String, String>> copies = cluster.topics(COPY);
 
     private Disposable mirror(int node, Map<String, String> rows) {
         return copies.get(node)

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -48,15 +48,13 @@ class ViewOfOneKeyTest {
         }
     };
     private final TopicSpec<String, String> spec = TopicSpec.of("flags", counting, counting);
+
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+
     private final Topic<String, String> flags = cluster.topics(spec).get(0);
 
     private record Tenant(String region, int number) {}
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private <T> List<Signal<T>> record(Flux<T> stream) {
         List<Signal<T>> signals = new ArrayList<>();

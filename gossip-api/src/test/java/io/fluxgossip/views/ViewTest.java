@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -46,13 +46,10 @@ class ViewTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-    private final Topic<String, String> topic = cluster.node("n1").topic(SPEC);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final Topic<String, String> topic = cluster.node("n1").topic(SPEC);
 
     /** Collects elements, the message of an error, and "complete". */
     private List<Object> follow(Flux<?> stream) {

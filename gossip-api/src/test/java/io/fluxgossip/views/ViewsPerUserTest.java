@@ -35,7 +35,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -47,17 +47,14 @@ class ViewsPerUserTest {
 
     private record Seat(int row, int number) {}
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private final Topic<String, String> orders = open("orders", Codec.utf8());
 
     private <K> Topic<K, String> open(String name, Codec<K> keys) {
         return cluster.node("n1")
                 .topic(TopicSpec.of(name, keys, Codec.utf8()).maxKeys(2_000_000).maxBytes(1L << 30));
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private void settle() {

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,16 +49,13 @@ class TrackTest {
 
     private static final Duration GRACE = ofSeconds(10);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+
     private final GossipNode node = cluster.node("n1");
     private final Topic<String, String> here = node.topic(SPEC);
     private final Topic<String, String> there = cluster.node("n2").topic(SPEC);
     private final TestPublisher<String> during = TestPublisher.create();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private CompletableFuture<?> track(Topic<String, String> topic, String value) {
         CompletableFuture<?> end = topic.track("k", value, GRACE, during).then().toFuture();

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests write options: acknowledgements, lifetimes and conditions. */
@@ -24,14 +24,11 @@ class WriteOptionsTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+
     private final List<Topic<String, String>> topics = cluster.topics(TestNodes.SPEC);
     private final Topic<String, String> topic = topics.get(0);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void unconfirmedWriteFailsAfterTimeoutButStaysApplied() {

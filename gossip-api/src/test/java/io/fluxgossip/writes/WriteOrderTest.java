@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -33,6 +33,8 @@ class WriteOrderTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+
+    @AutoClose("dispose")
     private final GossipNode node = NodeSpec.of("test", "n")
             .seeds(Seeds.fixed(new Address("elsewhere", 1)))
             .joinUnansweredWithin(Duration.ofSeconds(5))
@@ -40,12 +42,8 @@ class WriteOrderTest {
             .start(new NoNetwork())
             .blockOptional(LIMIT)
             .orElseThrow();
-    private final Topic<String, String> topic = node.topic(TestNodes.SPEC);
 
-    @AfterEach
-    void close() {
-        node.dispose();
-    }
+    private final Topic<String, String> topic = node.topic(TestNodes.SPEC);
 
     private void becomeReady() {
         CompletableFuture<@Nullable Void> ready = topic.ready().toFuture();
