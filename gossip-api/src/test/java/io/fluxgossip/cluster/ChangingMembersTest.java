@@ -8,6 +8,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.storm.SampleSize;
@@ -69,11 +70,7 @@ class ChangingMembersTest {
     private List<GossipNode> cutOff(int count, boolean isSilent) {
         List<GossipNode> rest = cluster.nodes().subList(count, cluster.nodes().size());
         List<String> lost = names(cluster.nodes().subList(0, count));
-        if (isSilent) {
-            cluster.cutSilently(lost, names(rest));
-        } else {
-            cluster.cut(lost, names(rest));
-        }
+        Distances.cut(cluster, lost, names(rest), isSilent);
         return rest;
     }
 
@@ -152,11 +149,7 @@ class ChangingMembersTest {
         List<GossipNode> others = cluster.nodes().subList(2, 30);
         List<MemberEvent> failures = new ArrayList<>();
         others.forEach(node -> node.members().ofType(MemberEvent.Failed.class).subscribe(failures::add));
-        if (isSilent) {
-            cluster.cutSilently(List.of("n1"), names(others));
-        } else {
-            cluster.cut(List.of("n1"), names(others));
-        }
+        Distances.cut(cluster, List.of("n1"), names(others), isSilent);
 
         cluster.advance(Duration.ofMinutes(2));
 

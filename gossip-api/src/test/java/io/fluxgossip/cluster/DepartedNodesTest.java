@@ -21,14 +21,12 @@ import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Mono;
 
 /**
  * Checks that the state of departed nodes is purged on time and leaves values correct. Retention times are minutes
@@ -46,19 +44,13 @@ class DepartedNodesTest {
         return spec.name("pod-" + pods.incrementAndGet());
     }
 
-    private static void await(SimulatedCluster cluster, Mono<?> call) {
-        CompletableFuture<?> result = call.toFuture();
-        cluster.runUntil(result::isDone);
-        result.join();
-    }
-
     private static GossipNode replace(SimulatedCluster cluster, String place) {
-        await(cluster, cluster.node(place).leave());
+        cluster.await(cluster.node(place).leave());
         return cluster.restart(place);
     }
 
     private static void addAThousandAndCutOffTheWriter(SimulatedCluster cluster, List<CounterTopic<String>> hits) {
-        await(cluster, hits.get(2).add("page", 1_000));
+        cluster.await(hits.get(2).add("page", 1_000));
         cluster.advance(ofSeconds(5));
         cluster.partition("n3");
         cluster.advance(ofMinutes(1));
@@ -68,7 +60,7 @@ class DepartedNodesTest {
 
     private static void addOneDuringAPartition(SimulatedCluster cluster, List<CounterTopic<String>> hits) {
         cluster.partition("n2", "n3");
-        await(cluster, hits.get(2).add("page", 1));
+        cluster.await(hits.get(2).add("page", 1));
         cluster.advance(ofMinutes(1));
         cluster.heal();
         cluster.advance(ofMinutes(2));
@@ -79,7 +71,7 @@ class DepartedNodesTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
             List<CounterTopic<String>> hits = cluster.topics(HITS);
             addAThousandAndCutOffTheWriter(cluster, hits);
-            await(cluster, hits.get(1).add("page", 1));
+            cluster.await(hits.get(1).add("page", 1));
             cluster.advance(ofSeconds(5));
             addOneDuringAPartition(cluster, hits);
             assertThat(hits).allMatch(topic -> Long.valueOf(1_002).equals(topic.get("page")));
@@ -97,10 +89,10 @@ class DepartedNodesTest {
             addAThousandAndCutOffTheWriter(cluster, hits);
             for (int i = 0; i < 64; i++) {
                 GossipNode pod = cluster.add("pod-" + i);
-                await(cluster, pod.topic(HITS).add("page", 1).then(pod.ready()).then(pod.leave()));
+                cluster.await(pod.topic(HITS).add("page", 1).then(pod.ready()).then(pod.leave()));
                 cluster.advance(ofSeconds(10));
             }
-            await(cluster, hits.get(1).add("page", 1));
+            cluster.await(hits.get(1).add("page", 1));
             cluster.advance(ofMinutes(15));
             addOneDuringAPartition(cluster, hits);
             assertThat(hits).extracting(topic -> topic.get("page")).containsOnly(1_066L);
@@ -116,7 +108,7 @@ class DepartedNodesTest {
             for (long total = 1; total <= 8; total++) {
                 CounterTopic<String> hits =
                         replace(cluster, total % 2 == 0 ? "n1" : "n2").topic(durable);
-                await(cluster, hits.add("page", 1));
+                cluster.await(hits.add("page", 1));
                 assertThat(hits.get("page")).as("at the start").isEqualTo(total);
                 cluster.advance(ofMinutes(7));
                 assertThat(hits.get("page")).isEqualTo(total);
@@ -131,15 +123,15 @@ class DepartedNodesTest {
         TopicSpec<String, String> oneKey = TEXTS.maxKeys(1);
         try (SimulatedCluster cluster = SimulatedCluster.of(
                 3, 1, node -> withNewName(node).detection(Detection.probing().withForgetAfter(ofMinutes(20))))) {
-            await(cluster, cluster.topics(oneKey).get(2).put("session", "here", Put.owned()));
+            cluster.await(cluster.topics(oneKey).get(2).put("session", "here", Put.owned()));
             cluster.advance(ofSeconds(5));
             if (crashes) {
                 cluster.crash("n3");
             } else {
-                await(cluster, cluster.node("n3").leave());
+                cluster.await(cluster.node("n3").leave());
             }
             for (int i = 0; i < 6; i++) {
-                await(cluster, replace(cluster, "n" + (1 + i % 2)).topic(oneKey).ready());
+                cluster.await(replace(cluster, "n" + (1 + i % 2)).topic(oneKey).ready());
                 cluster.advance(ofMinutes(3));
             }
             Topic<String, String> topic = cluster.node("n2").topic(oneKey);
@@ -147,7 +139,7 @@ class DepartedNodesTest {
             assertThat(replica.hiddenCount()).isEqualTo(crashes ? 1 : 0);
             cluster.advance(ofMinutes(3));
             assertThat(replica.hiddenCount()).isZero();
-            await(cluster, topic.put("other", "here"));
+            cluster.await(topic.put("other", "here"));
             cluster.runUntilConverged();
             assertThat(cluster.node("n1").topic(oneKey).keys()).containsExactly("other");
         }
@@ -160,12 +152,12 @@ class DepartedNodesTest {
         try (SimulatedCluster cluster =
                 SimulatedCluster.of(2, 1, node -> withNewName(node).storage(new MemoryStorage(1)))) {
             Topic<String, String> staying = cluster.topics(durable).get(0);
-            Runnable writes = () -> IntStream.range(0, 100).forEach(i -> await(cluster, staying.put("k", "v")));
+            Runnable writes = () -> IntStream.range(0, 100).forEach(i -> cluster.await(staying.put("k", "v")));
             writes.run();
             long young = Allocations.of(writes);
             for (int i = 0; i < 100; i++) {
                 Topic<String, String> other = replace(cluster, "n2").topic(durable);
-                await(cluster, other.ready().then(other.put("k", "v")));
+                cluster.await(other.ready().then(other.put("k", "v")));
             }
             cluster.advance(ofSeconds(30));
             assertThat(Allocations.of(writes)).isLessThan(2 * young);
@@ -175,10 +167,10 @@ class DepartedNodesTest {
     @Test
     void anOldCrashDoesNotDelayTheLastLeave() {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
-            await(cluster, cluster.topics(TEXTS).get(0).put("k", "v"));
+            cluster.await(cluster.topics(TEXTS).get(0).put("k", "v"));
             cluster.crash("n3");
             cluster.advance(ofMinutes(5));
-            await(cluster, cluster.node("n2").leave());
+            cluster.await(cluster.node("n2").leave());
             assertThat(cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone))
                     .isLessThan(ofSeconds(1));
         }
@@ -194,7 +186,7 @@ class DepartedNodesTest {
             for (int i = 0; i < 24; i++) {
                 SiblingsTopic<String, String> carts =
                         replace(cluster, "n" + (1 + i % 2)).topic(small);
-                await(cluster, carts.ready().then(carts.put("k", "v" + i)));
+                cluster.await(carts.ready().then(carts.put("k", "v" + i)));
                 cluster.advance(ofMinutes(21));
                 assertThat(carts.get("k")).containsExactly("v" + i);
             }

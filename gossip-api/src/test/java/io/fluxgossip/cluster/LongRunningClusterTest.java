@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -110,12 +109,12 @@ class LongRunningClusterTest {
                 if (slot.equals("n2")) {
                     cluster.crash(slot);
                 } else {
-                    await(cluster.node(slot).leave(ofSeconds(10)));
+                    cluster.await(cluster.node(slot).leave(ofSeconds(10)));
                 }
                 GossipNode node = cluster.restart(slot);
                 Topic<String, String> presence = node.topic(OWNED);
-                await(presence.ready());
-                await(Flux.range(0, connectionsPerNode)
+                cluster.await(presence.ready());
+                cluster.await(Flux.range(0, connectionsPerNode)
                         .concatMap(i -> presence.put(node.id().name() + "/" + i, "here", Put.owned()))
                         .then());
                 cluster.advance(slot.equals("n3") ? ofMinutes(24 * 6 - 2) : ofMinutes(1));
@@ -148,8 +147,8 @@ class LongRunningClusterTest {
         measure(
                 "allocation of 100 writes",
                 () -> IntStream.range(0, 100)
-                        .forEach(i -> await(node.topic(FLAGS).put("hot", "on"))));
-        await(node.topic(FLAGS).remove("hot"));
+                        .forEach(i -> cluster.await(node.topic(FLAGS).put("hot", "on"))));
+        cluster.await(node.topic(FLAGS).remove("hot"));
         cluster.advance(ofSeconds(1));
     }
 
@@ -158,7 +157,7 @@ class LongRunningClusterTest {
             cluster.crash(slot);
             cluster.advance(ofSeconds(10));
         } else {
-            await(cluster.node(slot).leave(ofSeconds(2)));
+            cluster.await(cluster.node(slot).leave(ofSeconds(2)));
         }
         measure("allocation of joins", () -> {
             cluster.restart(slot);
@@ -166,12 +165,12 @@ class LongRunningClusterTest {
         });
         GossipNode node = cluster.node(slot);
         for (int i = 0; i < SESSIONS; i++) {
-            await(node.topic(OWNED).put(node.id().name() + "/" + i, "here", Put.owned()));
+            cluster.await(node.topic(OWNED).put(node.id().name() + "/" + i, "here", Put.owned()));
         }
-        await(node.topic(FLAGS).remove(slot + "/" + (deployment - 1)));
-        await(node.topic(FLAGS).put(slot + "/" + deployment, "on"));
-        await(node.topic(TAGS).remove("all", slot + "/" + (deployment - 1)));
-        await(node.topic(TAGS).add("all", slot + "/" + deployment));
+        cluster.await(node.topic(FLAGS).remove(slot + "/" + (deployment - 1)));
+        cluster.await(node.topic(FLAGS).put(slot + "/" + deployment, "on"));
+        cluster.await(node.topic(TAGS).remove("all", slot + "/" + (deployment - 1)));
+        cluster.await(node.topic(TAGS).add("all", slot + "/" + deployment));
         write(slot);
         cluster.advance(ofMinutes(1));
     }
@@ -196,18 +195,19 @@ class LongRunningClusterTest {
                 .events()
                 .subscribe(event ->
                         events.addAndGet(event instanceof Event.Missed<String> missed ? -missed.count() : -1));
-        await(Mono.when(topicsOf(node).stream().map(ReplicatedTopic::ready).toList()));
+        cluster.await(
+                Mono.when(topicsOf(node).stream().map(ReplicatedTopic::ready).toList()));
     }
 
     private void write(String slot) {
         GossipNode node = cluster.node(slot);
         writes++;
         pendingEvents.values().forEach(AtomicLong::incrementAndGet);
-        await(node.topic(EVENTS).publish("e"));
-        await(node.topic(HITS).add("page", 1));
-        await(node.topic(BEST).merge("score", writes));
-        await(node.topic(CARTS).put("cart", "v" + writes));
-        await(node.topic(EXPIRING).put("t" + writes, "valid", Put.expiring(ofMinutes(30))));
+        cluster.await(node.topic(EVENTS).publish("e"));
+        cluster.await(node.topic(HITS).add("page", 1));
+        cluster.await(node.topic(BEST).merge("score", writes));
+        cluster.await(node.topic(CARTS).put("cart", "v" + writes));
+        cluster.await(node.topic(EXPIRING).put("t" + writes, "valid", Put.expiring(ofMinutes(30))));
     }
 
     private void check(String slot) {
@@ -222,12 +222,6 @@ class LongRunningClusterTest {
         assertThat(node.topic(BEST).get("score")).isEqualTo(writes);
         assertThat(node.topic(CARTS).get("cart")).containsExactly("v" + writes);
         assertThat(pendingEvents.get(slot)).hasValue(0);
-    }
-
-    private void await(Mono<?> call) {
-        CompletableFuture<?> result = call.toFuture();
-        cluster.runUntil(result::isDone);
-        result.join();
     }
 
     private void measure(String cost, Runnable work) {

@@ -296,11 +296,7 @@ class ReadOnlyMembersTest {
             List<Topic<String, String>> copies = readers.topics(spec);
             readers.advance(ofMinutes(2));
 
-            CompletableFuture<?> held = flags.put("sale", "on", Put.heldBy(Ack.holders(), ofMinutes(1)))
-                    .toFuture();
-            readers.runUntil(held::isDone);
-
-            assertThat(held).isCompleted();
+            readers.await(flags.put("sale", "on", Put.heldBy(Ack.holders(), ofMinutes(1))));
             assertThat(copies).allMatch(copy -> copy.containsKey("sale"));
         }
     }

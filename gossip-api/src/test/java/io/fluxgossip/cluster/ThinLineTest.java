@@ -12,6 +12,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Delta;
@@ -181,11 +182,7 @@ class ThinLineTest {
         List<String> near =
                 IntStream.rangeClosed(1, others).mapToObj(i -> "n" + i).toList();
         write(writer, Integer.MAX_VALUE, 0.6, 5);
-        if (isSilent) {
-            cluster.cutSilently(near, List.of("far"));
-        } else {
-            cluster.cut(near, List.of("far"));
-        }
+        Distances.cut(cluster, near, List.of("far"), isSilent);
         write(writer, Integer.MAX_VALUE, 0.6, 5);
         cluster.heal();
 

@@ -1,13 +1,12 @@
 package io.fluxgossip.confirmations;
 
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
-import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
@@ -28,8 +27,6 @@ import reactor.core.publisher.Mono;
 
 /** Converged state follows a write after one round trip, as long as that takes at most 25 inquiries a second. */
 class ConvergedPaceTest {
-
-    private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
     @AutoClose
     private SimulatedCluster cluster = SimulatedCluster.of(1, 1);

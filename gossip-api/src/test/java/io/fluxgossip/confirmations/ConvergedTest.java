@@ -328,9 +328,7 @@ class ConvergedTest {
             three.advance(ofSeconds(5));
             Mono<Version> write = writer.put("k", "v", Put.heldBy(Ack.holders(), ofSeconds(60)));
             three.crash("n3");
-            CompletableFuture<@Nullable Version> first = write.toFuture();
-            three.runUntil(first::isDone);
-            assertThat(first).isCompleted();
+            three.await(write);
             three.crash("n2");
             CompletableFuture<@Nullable Version> alone = write.toFuture();
             three.runUntil(alone::isDone);

@@ -1,10 +1,10 @@
 package io.fluxgossip.confirmations;
 
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("virtual-time")
 class ConvergedUnderLoadTest {
 
-    private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
     private static final int KEYS = 500;
 
     @ParameterizedTest

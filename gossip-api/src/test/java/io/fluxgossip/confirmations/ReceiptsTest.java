@@ -179,10 +179,8 @@ class ReceiptsTest {
         Topic<String, String> topic = cluster.add("late").topic(SPEC);
         Version version = put(topic, "k");
         for (Ack wanted : List.of(Ack.all(), Ack.majority())) {
-            CompletableFuture<?> held =
-                    topic.whenHeldBy(version, wanted, Duration.ofSeconds(5)).toFuture();
-            cluster.runUntil(held::isDone);
-            assertThatThrownBy(held::join).cause().isInstanceOf(NotHeldException.class);
+            assertThatThrownBy(() -> cluster.await(topic.whenHeldBy(version, wanted, Duration.ofSeconds(5))))
+                    .isInstanceOf(NotHeldException.class);
         }
     }
 
@@ -239,10 +237,8 @@ class ReceiptsTest {
         cluster.runUntilConverged();
         cluster.partition("n1");
         cluster.advance(Duration.ofMinutes(1));
-        CompletableFuture<?> held = topic.whenHeldBy(put(topic, "k"), Ack.all(), Duration.ofSeconds(5))
-                .toFuture();
-        cluster.runUntil(held::isDone);
-        assertThatThrownBy(held::join).cause().isInstanceOf(NotHeldException.class);
+        assertThatThrownBy(() -> cluster.await(topic.whenHeldBy(put(topic, "k"), Ack.all(), Duration.ofSeconds(5))))
+                .isInstanceOf(NotHeldException.class);
     }
 
     @Test

@@ -1,14 +1,13 @@
 package io.fluxgossip.diagnostics;
 
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
-import io.fluxgossip.Codec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
@@ -19,8 +18,6 @@ import org.junit.jupiter.api.Test;
  * members.
  */
 class ConvergedLogTest {
-
-    private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
     @Test
     void theMemberThatIsWaitedForIsNamedOnceAMinute() {

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,9 +218,7 @@ class HandoverTest {
             Duration begun = cluster.time();
             GossipNode job = cluster.add("job");
             job.topic(SPEC).put("result", "42").subscribe();
-            CompletableFuture<?> left = job.leave(Duration.ofSeconds(10)).toFuture();
-            cluster.runUntil(left::isDone);
-            assertThat(left).isCompleted();
+            cluster.await(job.leave(Duration.ofSeconds(10)));
             assertThat(cluster.time().minus(begun)).isLessThanOrEqualTo(Duration.ofMillis(300));
             assertThat(topics)
                     .allSatisfy(topic -> assertThat(topic.get("result")).isEqualTo("42"));
@@ -249,11 +246,7 @@ class HandoverTest {
             cluster.partition("n1");
             cluster.advance(Duration.ofMinutes(1));
             cluster.node("n1").topic(SPEC).put("last", "v").subscribe();
-            CompletableFuture<?> left =
-                    cluster.node("n1").leave(Duration.ofSeconds(8)).toFuture();
-            cluster.runUntil(left::isDone);
-            assertThatThrownBy(left::join)
-                    .cause()
+            assertThatThrownBy(() -> cluster.await(cluster.node("n1").leave(Duration.ofSeconds(8))))
                     .isInstanceOf(NotHandedOverException.class)
                     .hasMessageContainingAll("[t]", "n2 has failed", "n3 has failed");
         }
@@ -339,16 +332,12 @@ class HandoverTest {
             backlog.blockLast();
             two.advance(Duration.ofSeconds(5));
             Mono<Integer> received = Mono.fromSupplier(two.node("n2").topic(spec)::size);
-            CompletableFuture<@Nullable Integer> whenReady =
-                    two.node("n2").topic(spec).ready().then(received).toFuture();
-            two.runUntil(whenReady::isDone);
-            assertThat(whenReady).isCompletedWithValue(300);
+            assertThat(two.await(two.node("n2").topic(spec).ready().then(received)))
+                    .isEqualTo(300);
             backlog.blockLast();
             two.loss(0.1);
-            CompletableFuture<@Nullable Integer> whenLeft =
-                    two.node("n1").leave(Duration.ofMinutes(2)).then(received).toFuture();
-            two.runUntil(whenLeft::isDone);
-            assertThat(whenLeft).isCompletedWithValue(600);
+            assertThat(two.await(two.node("n1").leave(Duration.ofMinutes(2)).then(received)))
+                    .isEqualTo(600);
         }
     }
 

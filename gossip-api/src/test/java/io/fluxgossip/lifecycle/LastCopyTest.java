@@ -305,11 +305,7 @@ class LastCopyTest {
         cluster.node("n1").topic(ORDERS);
         cluster.node(writer).topic(ORDERS).put("17", "open").block();
         cluster.advance(ofSeconds(30));
-        if (isSilent) {
-            cluster.cutSilently(List.of("n1"), List.of("n3"));
-        } else {
-            cluster.cut(List.of("n1"), List.of("n3"));
-        }
+        Distances.cut(cluster, List.of("n1"), List.of("n3"), isSilent);
         cluster.advance(ofSeconds(10));
 
         assertThat(Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30))))
@@ -518,11 +514,7 @@ class LastCopyTest {
             four.advance(ofSeconds(20));
             four.runUntil(four.node("n3").topic(last).leave().toFuture()::isDone);
             four.advance(ofSeconds(5));
-            if (isSilent) {
-                four.cutSilently(List.of("n1"), List.of("n3"));
-            } else {
-                four.cut(List.of("n1"), List.of("n3"));
-            }
+            Distances.cut(four, List.of("n1"), List.of("n3"), isSilent);
             Topic<String, String> reopened = four.node("n3").topic(last);
             four.advance(ofSeconds(cutSeconds));
 

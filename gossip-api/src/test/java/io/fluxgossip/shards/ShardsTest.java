@@ -14,6 +14,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Detection;
@@ -555,14 +556,9 @@ class ShardsTest {
         join.accept(cluster.node("n5"));
         cluster.advance(ofSeconds(10));
         assertThat(started.values()).containsOnly("n5").hasSizeBetween(rowCount / 10, (int) (1.3 * rowCount / 5));
-        CompletableFuture<@Nullable Map<String, String>> holders = cluster.node("n1")
-                .shards("job")
-                .holders(rows.view())
-                .states()
-                .next()
-                .toFuture();
-        cluster.runUntil(holders::isDone);
-        assertThat(holders.join()).hasSize(rowCount).containsAllEntriesOf(started);
+        Map<String, String> holders = cluster.await(
+                cluster.node("n1").shards("job").holders(rows.view()).states().next());
+        assertThat(holders).hasSize(rowCount).containsAllEntriesOf(started);
 
         started.clear();
         Object entries =
@@ -658,11 +654,7 @@ class ShardsTest {
         List<String> minority = new ArrayList<>(others.subList(0, companions));
         others.removeAll(minority);
         minority.add(holder);
-        if (isSilent) {
-            cluster.cutSilently(minority, others);
-        } else {
-            cluster.cut(minority, others);
-        }
+        Distances.cut(cluster, minority, others, isSilent);
 
         cluster.runUntil(() -> holders().stream().anyMatch(others::contains));
 

@@ -1,14 +1,13 @@
 package io.fluxgossip.streams;
 
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
-import io.fluxgossip.Codec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -32,7 +31,6 @@ import reactor.core.publisher.Flux;
 class FinishedCallsTest {
 
     private static final Duration LONG = Duration.ofHours(1);
-    private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
     private static final Version UNKNOWN = new Version(Long.MAX_VALUE / 2, new NodeId("other", 1));
 
     static Stream<Arguments> calls() {

@@ -1,14 +1,13 @@
 package io.fluxgossip.testing;
 
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.simulation.ClusterHooks;
 import java.time.Duration;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** The latency between groups of a simulated cluster, and machines that lose power. */
 class DistanceTest {
-
-    private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(10));

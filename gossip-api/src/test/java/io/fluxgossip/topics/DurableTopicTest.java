@@ -366,10 +366,7 @@ class DurableTopicTest {
         cluster.runUntil(alone.topic(durable).leave().toFuture()::isDone);
         assertThat(alone.storedTopics()).containsExactly("durable");
         assertThat(alone.topic(durable).get("k")).isEqualTo("v");
-        CompletableFuture<?> refused = alone.dropTopic("durable").toFuture();
-        cluster.runUntil(refused::isDone);
-        assertThatThrownBy(refused::join)
-                .cause()
+        assertThatThrownBy(() -> cluster.await(alone.dropTopic("durable")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("is open");
         cluster.runUntil(alone.topic(durable).leave().toFuture()::isDone);

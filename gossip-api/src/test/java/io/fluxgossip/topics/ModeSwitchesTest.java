@@ -16,8 +16,7 @@ import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,10 +107,7 @@ class ModeSwitchesTest {
     }
 
     private Mode modeWhenReady(Topic<String, String> topic) {
-        CompletableFuture<@Nullable Mode> mode =
-                topic.ready().then(Mono.fromSupplier(topic::mode)).toFuture();
-        cluster.runUntil(mode::isDone);
-        return mode.join();
+        return Objects.requireNonNull(cluster.await(topic.ready().then(Mono.fromSupplier(topic::mode))));
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.storm.SampleSize;
@@ -123,11 +124,7 @@ class StaleAfterTest {
         List<List<Boolean>> stale = watchAll(Ack.holders());
         write(ofSeconds(15));
 
-        if (isSilent) {
-            cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
-        } else {
-            cluster.cut(List.of("n3"), List.of("n1", "n2"));
-        }
+        Distances.cut(cluster, List.of("n3"), List.of("n1", "n2"), isSilent);
         write(JUST_OVER_LIMIT);
         assertThat(stale).containsExactly(List.of(false), List.of(false), List.of(false, true));
 

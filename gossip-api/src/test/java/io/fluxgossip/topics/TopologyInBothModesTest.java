@@ -13,6 +13,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
@@ -146,11 +147,7 @@ class TopologyInBothModesTest {
     @ValueSource(booleans = {true, false})
     void neighboursThatCannotReachEachOtherAreBypassed(boolean isSilent) {
         start(1, LINE.mode(ASYNC));
-        if (isSilent) {
-            cluster.cutSilently(List.of("n3"), List.of("n4"));
-        } else {
-            cluster.cut(List.of("n3"), List.of("n4"));
-        }
+        Distances.cut(cluster, List.of("n3"), List.of("n4"), isSilent);
         cluster.advance(ofSeconds(5));
 
         for (int i = 0; i < 5; i++) {

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 /** Timestamps increase with every write, regardless of the wall clock and of received timestamps. */
 class HybridClockTest {
 
+    private final HybridClock clock = new HybridClock();
+
     /** The timestamp with these milliseconds and this counter. */
     private static long at(long millis, long counter) {
         return (millis << Version.COUNTER_BITS) + counter;
@@ -16,14 +18,12 @@ class HybridClockTest {
 
     @Test
     void timestampEncodesWallClockMillis() {
-        HybridClock clock = new HybridClock();
         Version version = new Version(clock.next(1_767_225_600_000L), new NodeId("a", 1));
         assertThat(version.millis()).isEqualTo(1_767_225_600_000L);
     }
 
     @Test
     void writesWithinOneMillisecondIncrementTheCounter() {
-        HybridClock clock = new HybridClock();
         assertThat(clock.next(7)).isEqualTo(at(7, 0));
         assertThat(clock.next(7)).isEqualTo(at(7, 1));
         assertThat(clock.next(8)).as("the counter begins anew").isEqualTo(at(8, 0));
@@ -31,7 +31,6 @@ class HybridClockTest {
 
     @Test
     void counterKeepsIncreasingUntilASetBackWallClockCatchesUp() {
-        HybridClock clock = new HybridClock();
         clock.next(10);
         assertThat(clock.next(3)).isEqualTo(at(10, 1));
         assertThat(clock.next(10)).isEqualTo(at(10, 2));
@@ -40,14 +39,12 @@ class HybridClockTest {
 
     @Test
     void nextTimestampExceedsAnObservedOne() {
-        HybridClock clock = new HybridClock();
         clock.observe(at(50, 4));
         assertThat(clock.next(7)).isEqualTo(at(50, 5));
     }
 
     @Test
     void olderObservedTimestampDoesNotSetTheClockBack() {
-        HybridClock clock = new HybridClock();
         clock.next(10);
         clock.observe(at(3, 9));
         assertThat(clock.next(10)).isEqualTo(at(10, 1));
@@ -55,7 +52,6 @@ class HybridClockTest {
 
     @Test
     void observedTimestampIsNotIssuedAgain() {
-        HybridClock clock = new HybridClock();
         long given = clock.next(10);
         clock.observe(given);
         assertThat(clock.next(10)).isGreaterThan(given);
@@ -63,7 +59,6 @@ class HybridClockTest {
 
     @Test
     void counterOverflowRunsAheadUntilTheWallClockCatchesUp() {
-        HybridClock clock = new HybridClock();
         for (int i = 0; i < 1 << Version.COUNTER_BITS; i++) {
             clock.next(7);
         }

@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
 /** A topic is due for initial topics until the peer has answered the request for it. */
 class DueTopicsTest {
 
+    private final DueTopics topics = new DueTopics();
+
     @Test
     void requestedTopicsAreNoLongerDueAndOthersStayDue() {
-        DueTopics topics = new DueTopics();
         topics.addAll(List.of("a", "b", "c"));
         topics.onRequested(List.of("a", "c"));
         assertThat(topics.due()).containsExactly("b");
@@ -21,7 +22,6 @@ class DueTopicsTest {
 
     @Test
     void dueTopicsKeepInsertionOrderWithoutDuplicates() {
-        DueTopics topics = new DueTopics();
         topics.add("c");
         topics.addAll(List.of("a", "c", "b"));
         topics.add("a");
@@ -30,7 +30,6 @@ class DueTopicsTest {
 
     @Test
     void answeredTopicsAreReturnedOnce() {
-        DueTopics topics = new DueTopics();
         topics.continueInNextExchange("a");
         assertThat(topics.onAnswered()).containsExactly("a");
         assertThat(topics.onAnswered()).isEmpty();
@@ -40,7 +39,6 @@ class DueTopicsTest {
 
     @Test
     void answeredTopicsAreUnaffectedByLaterRequests() {
-        DueTopics topics = new DueTopics();
         topics.continueInNextExchange("a");
         var answered = topics.onAnswered();
         topics.continueInNextExchange("b");
@@ -49,7 +47,6 @@ class DueTopicsTest {
 
     @Test
     void unansweredTopicBecomesDueAgainAfterOtherDueTopics() {
-        DueTopics topics = new DueTopics();
         topics.add("a");
         topics.onRequested(List.of("a"));
         topics.add("b");
@@ -60,7 +57,6 @@ class DueTopicsTest {
 
     @Test
     void postponedTopicBecomesDueOnceOnResume() {
-        DueTopics topics = new DueTopics();
         topics.postpone("a");
         assertThat(topics.due()).isEmpty();
         topics.resumePostponed();
@@ -72,7 +68,6 @@ class DueTopicsTest {
 
     @Test
     void fetchIsLeftToThePeerWithItsLatestWatermarksUntilItIsTakenBack() {
-        DueTopics topics = new DueTopics();
         Digest later = Digest.of(new NodeId("n", 1), 5);
         topics.leaveToPeer("a", Digest.EMPTY);
         topics.leaveToPeer("b", Digest.EMPTY);

@@ -15,9 +15,9 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A leaving node announces its departure and hands its writes over to its peers first. */
@@ -73,35 +73,22 @@ class GracefulLeaveTest {
         pair.coreA.write(pair.now, "t", Bytes.utf8("mine"), Bytes.utf8("v"));
         pair.now += TwoCores.SECOND;
         List<Effect> first = pair.coreA.leave(pair.now);
-        List<Effect> second = new ArrayList<>();
-        for (Effect effect : first) {
-            if (effect instanceof Effect.Ask ask) {
-                second.addAll(pair.coreA.receive(
-                        pair.now,
-                        pair.b,
-                        pair.coreB.answer(pair.now, pair.a, ask.message()).answer()));
-            }
-        }
-        List<Effect> third = new ArrayList<>();
-        for (Effect effect : second) {
-            if (effect instanceof Effect.Ask ask) {
-                third.addAll(pair.coreA.receive(
-                        pair.now,
-                        pair.b,
-                        pair.coreB.answer(pair.now, pair.a, ask.message()).answer()));
-            }
-        }
-        assertThat(TwoCores.pushes(Collections.unmodifiableList(concat(first, second, third))))
+        List<Effect> second = afterAnswers(pair, first);
+        List<Effect> third = afterAnswers(pair, second);
+        assertThat(Stream.of(first, second, third).flatMap(effects -> TwoCores.pushes(effects).stream()))
                 .as("told before anything is fetched")
                 .isNotEmpty();
     }
 
-    @SafeVarargs
-    private static List<Effect> concat(List<Effect>... parts) {
-        List<Effect> all = new ArrayList<>();
-        for (List<Effect> part : parts) {
-            all.addAll(part);
+    /** Lets node b answer the requests among these effects, and returns the effects of the answers on node a. */
+    private static List<Effect> afterAnswers(TwoCores pair, List<Effect> effects) {
+        List<Effect> next = new ArrayList<>();
+        for (Effect.Ask ask : TwoCores.asks(effects)) {
+            next.addAll(pair.coreA.receive(
+                    pair.now,
+                    pair.b,
+                    pair.coreB.answer(pair.now, pair.a, ask.message()).answer()));
         }
-        return all;
+        return next;
     }
 }

@@ -20,6 +20,8 @@ class RememberedDigestTest {
     private static final NodeId A = new NodeId("a", 1);
     private static final NodeId B = new NodeId("b", 1);
 
+    private final RememberedDigest remembered = new RememberedDigest();
+
     /** Returns a replica with these watermarks. */
     private static Replica replica(Map<NodeId, Long> watermarks) {
         Replica replica = Replica.empty(TopicConfig.of("t"), SELF);
@@ -34,7 +36,6 @@ class RememberedDigestTest {
     @Test
     void onlyAdvancedWatermarkIsAChangeAndUpdatesTheHash() {
         Replica replica = replica(Map.of(A, 5L, B, 7L));
-        RememberedDigest remembered = new RememberedDigest();
         remembered.put(replica.digest());
         hold(replica, A, 5, 6);
         assertThat(remembered.changes(replica)).isEqualTo(Digest.of(A, 6));
@@ -66,7 +67,6 @@ class RememberedDigestTest {
     @Test
     void changesAfterClearAreTheWholeDigest() {
         Replica replica = replica(Map.of(A, 5L));
-        RememberedDigest remembered = new RememberedDigest();
         remembered.put(replica.digest());
         remembered.clear();
         assertThat(remembered.hash()).isZero();
@@ -75,7 +75,6 @@ class RememberedDigestTest {
 
     @Test
     void returnedDigestIsUnaffectedByLaterUpdates() {
-        RememberedDigest remembered = new RememberedDigest();
         remembered.put(Digest.of(A, 5));
         Digest before = remembered.digest();
         remembered.put(Digest.of(A, 6));
@@ -88,7 +87,6 @@ class RememberedDigestTest {
         for (long generation = 1; generation < RememberedDigest.MAX_ORIGINS; generation++) {
             many.put(new NodeId("n", generation), 1L);
         }
-        RememberedDigest remembered = new RememberedDigest();
         remembered.put(new Digest(many));
         assertThat(remembered.hasRoomFor(Digest.of(A, 1))).isTrue();
         remembered.put(Digest.of(A, 1));

@@ -35,6 +35,8 @@ class PushQueueTest {
     private static final NodeId B = new NodeId("b", 1);
     private static final int NO_LIMIT = Integer.MAX_VALUE;
 
+    private final PushQueue queue = new PushQueue();
+
     private static CoreContext context() {
         return new CoreContext(NodeConfig.of(SELF), new SplittableRandom(1));
     }
@@ -69,26 +71,24 @@ class PushQueueTest {
                         .toList());
     }
 
-    private static Delta take(PushQueue queue, Replica replica) {
+    private Delta take(Replica replica) {
         return queue.takeDelta("t", replica, new Budget(NO_LIMIT), context());
     }
 
-    private static Delta takeOne(PushQueue queue, Replica replica) {
+    private Delta takeOne(Replica replica) {
         return queue.takeDelta("t", replica, new Budget(1), context());
     }
 
     @Test
     void burstBecomesOneSegmentFromCursorToWatermark() {
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 2, 1);
         queue.extend("t", A, 3, 1);
-        assertThat(take(queue, replica(A, 1, 2, 3, 4))).isEqualTo(Delta.of(run(A, 2, 4, 3, 4)));
+        assertThat(take(replica(A, 1, 2, 3, 4))).isEqualTo(Delta.of(run(A, 2, 4, 3, 4)));
         assertThat(queue.isEmpty()).isTrue();
     }
 
     @Test
     void onlyNewestValueOfAKeyIsSentAndOthersAreCountedAsConflated() {
-        PushQueue queue = new PushQueue();
         Replica replica = replica(A, 1);
         hold(replica, 1, entry("key-1", A, 2));
         hold(replica, 2, entry("key-1", A, 3));
@@ -101,39 +101,35 @@ class PushQueueTest {
 
     @Test
     void entriesFromThePeerAreNotSentBack() {
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 0, 2);
         queue.raise("t", A, 1, 2);
-        assertThat(take(queue, replica(A, 1, 2))).isEqualTo(Delta.of(run(A, 1, 2, 2)));
+        assertThat(take(replica(A, 1, 2))).isEqualTo(Delta.of(run(A, 1, 2, 2)));
         queue.extend("t", A, 0, 2);
         queue.raise("t", A, 2, 2);
         assertThat(queue.isEmpty()).isTrue();
-        assertThat(take(queue, replica(A, 1, 2))).isEqualTo(Delta.EMPTY);
+        assertThat(take(replica(A, 1, 2))).isEqualTo(Delta.EMPTY);
     }
 
     @Test
     void oldEntryFromThePeerDoesNotLowerItsCursor() {
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 2, 1);
         queue.raise("t", A, 1, 3);
-        assertThat(take(queue, replica(A, 1, 2, 3))).isEqualTo(Delta.of(run(A, 2, 3, 3)));
+        assertThat(take(replica(A, 1, 2, 3))).isEqualTo(Delta.of(run(A, 2, 3, 3)));
     }
 
     @Test
     void loweredCursorSendsEarlierEntries() {
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 2, 1);
         queue.lower("t", A, 1);
         queue.lower("t", A, 2);
-        assertThat(take(queue, replica(A, 1, 2, 3))).isEqualTo(Delta.of(run(A, 1, 3, 2, 3)));
+        assertThat(take(replica(A, 1, 2, 3))).isEqualTo(Delta.of(run(A, 1, 3, 2, 3)));
     }
 
     @Test
     void cursorsBeyondHeldEntriesProduceNoDelta() {
-        PushQueue queue = new PushQueue();
         queue.extend("t", B, 0, 1);
         queue.lower("t", A, 5);
-        assertThat(take(queue, replica(A, 1, 2))).isEqualTo(Delta.EMPTY);
+        assertThat(take(replica(A, 1, 2))).isEqualTo(Delta.EMPTY);
         assertThat(queue.isEmpty()).isTrue();
     }
 
@@ -141,31 +137,28 @@ class PushQueueTest {
     void originsAreSentInTheirOrderWhicheverChangedFirst() {
         Replica replica = replica(A, 1);
         hold(replica, 0, entry("key-2", B, 2));
-        PushQueue queue = new PushQueue();
         queue.extend("t", B, 0, 1);
         queue.extend("t", A, 0, 1);
-        assertThat(take(queue, replica)).isEqualTo(Delta.of(run(A, 0, 1, 1), run(B, 0, 2, 2)));
+        assertThat(take(replica)).isEqualTo(Delta.of(run(A, 0, 1, 1), run(B, 0, 2, 2)));
     }
 
     @Test
     void remainderOverTheBudgetIsQueuedBehindOtherTopics() {
         Replica replica = replica(A, 1, 2);
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 0, 2);
         queue.release("t");
         queue.release("u");
         assertThat(queue.pollReleased()).isEqualTo("t");
-        assertThat(takeOne(queue, replica)).isEqualTo(Delta.of(run(A, 0, 1, 1).withHorizon(2)));
+        assertThat(takeOne(replica)).isEqualTo(Delta.of(run(A, 0, 1, 1).withHorizon(2)));
         assertThat(queue.pollReleased()).isEqualTo("u");
         assertThat(queue.pollReleased()).isEqualTo("t");
-        assertThat(takeOne(queue, replica)).isEqualTo(Delta.of(run(A, 1, 2, 2)));
+        assertThat(takeOne(replica)).isEqualTo(Delta.of(run(A, 1, 2, 2)));
         assertThat(queue.pollReleased()).isNull();
     }
 
     @Test
     void deltaSentInPartsIsNotCountedAsConflated() {
         Replica replica = replica(A, 1, 2, 3);
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 0, 3);
         CoreContext context = context();
         queue.takeDelta("t", replica, new Budget(1), context);
@@ -175,34 +168,30 @@ class PushQueueTest {
 
     @Test
     void unchangedPeerWatermarkTriggersResendOnlyAtPowersOfTwo() {
-        PushQueue queue = new PushQueue();
-        assertThat(IntStream.rangeClosed(1, 20).filter(time -> isSentAfterReport(queue, "t", A, 5)))
+        assertThat(IntStream.rangeClosed(1, 20).filter(time -> isSentAfterReport("t", A, 5)))
                 .containsExactly(1, 2, 4, 8, 16);
-        assertThat(isSentAfterReport(queue, "t", A, 6)).as("it has moved").isTrue();
-        assertThat(isSentAfterReport(queue, "t", A, 6)).isTrue();
-        assertThat(isSentAfterReport(queue, "t", A, 6)).isFalse();
+        assertThat(isSentAfterReport("t", A, 6)).as("it has moved").isTrue();
+        assertThat(isSentAfterReport("t", A, 6)).isTrue();
+        assertThat(isSentAfterReport("t", A, 6)).isFalse();
     }
 
     @Test
     void resendBackoffIsKeptPerTopicAndOrigin() {
-        PushQueue queue = new PushQueue();
-        IntStream.rangeClosed(1, 2).forEach(time -> isSentAfterReport(queue, "t", A, 5));
-        assertThat(isSentAfterReport(queue, "t", B, 5)).isTrue();
-        assertThat(isSentAfterReport(queue, "u", A, 5)).isTrue();
-        assertThat(isSentAfterReport(queue, "t", A, 5)).isFalse();
+        IntStream.rangeClosed(1, 2).forEach(time -> isSentAfterReport("t", A, 5));
+        assertThat(isSentAfterReport("t", B, 5)).isTrue();
+        assertThat(isSentAfterReport("u", A, 5)).isTrue();
+        assertThat(isSentAfterReport("t", A, 5)).isFalse();
     }
 
     @Test
     void resendBackoffIsResetWhenTooManyOriginsAreTracked() {
-        PushQueue queue = new PushQueue();
-        IntStream.rangeClosed(1, 2).forEach(time -> isSentAfterReport(queue, "t", A, 5));
-        LongStream.rangeClosed(1, 10_000).forEach(i -> isSentAfterReport(queue, "t", new NodeId("many", i), 5));
-        assertThat(isSentAfterReport(queue, "t", A, 5)).as("the third time").isTrue();
+        IntStream.rangeClosed(1, 2).forEach(time -> isSentAfterReport("t", A, 5));
+        LongStream.rangeClosed(1, 10_000).forEach(i -> isSentAfterReport("t", new NodeId("many", i), 5));
+        assertThat(isSentAfterReport("t", A, 5)).as("the third time").isTrue();
     }
 
     @Test
     void urgentProbesAreDeduplicatedAndLimitedTo64() {
-        PushQueue queue = new PushQueue();
         List<Message.Notice> probes = LongStream.rangeClosed(1, 65)
                 .<Message.Notice>mapToObj(i -> new Message.PingReq(new NodeId("n", i)))
                 .toList();
@@ -216,7 +205,6 @@ class PushQueueTest {
 
     @Test
     void originsAreAnnouncedTogetherByTopicOnceEach() {
-        PushQueue queue = new PushQueue();
         queue.announce("u", A, Purpose.REPORT);
         queue.announce("t", B, Purpose.REPORT);
         queue.announce("t", A, Purpose.REPORT);
@@ -228,7 +216,6 @@ class PushQueueTest {
 
     @Test
     void aTopicThatIsAnnouncedAllTheTimeDoesNotKeepOthersWaiting() {
-        PushQueue queue = new PushQueue();
         queue.announce("busy", A, Purpose.REPORT);
         queue.announce("quiet", A, Purpose.REPORT);
         assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("busy", Purpose.REPORT, Set.of(A)));
@@ -238,7 +225,6 @@ class PushQueueTest {
 
     @Test
     void aQueueIsEmptyWhenNothingOfAnyKindWaits() {
-        PushQueue queue = new PushQueue();
         queue.prune("t");
         assertThat(queue.isEmpty()).isFalse();
         assertThat(queue.pollPrune()).isEqualTo("t");
@@ -254,7 +240,6 @@ class PushQueueTest {
 
     @Test
     void queueIsNotReadyAfterSendAndOnlyPushesUpdatePushTime() {
-        PushQueue queue = new PushQueue();
         queue.becomeReady();
         queue.onSent(5, new Message.Push("t", Delta.EMPTY));
         assertThat(queue.isReady()).isFalse();
@@ -264,7 +249,7 @@ class PushQueueTest {
         assertThat(queue.pushedMillis()).as("an announcement is no push").isEqualTo(5);
     }
 
-    private static boolean isSentAfterReport(PushQueue queue, String topic, NodeId origin, long watermark) {
+    private boolean isSentAfterReport(String topic, NodeId origin, long watermark) {
         queue.onBehind(topic, origin, watermark);
         return queue.isWorthSending(topic, origin);
     }
@@ -273,17 +258,15 @@ class PushQueueTest {
     void originThatHasEndedItsPassWaitsUntilTheOthersHave() {
         Replica replica = replica(A, 1, 2, 3, 4, 5, 6);
         hold(replica, 0, entry("other", B, 1));
-        PushQueue queue = new PushQueue();
         queue.extend("t", A, 0, 6);
         queue.extend("t", B, 0, 1);
-        assertThat(takeOne(queue, replica).origins()).containsExactly(A);
-        assertThat(takeOne(queue, replica).origins()).containsExactly(B);
+        assertThat(takeOne(replica).origins()).containsExactly(A);
+        assertThat(takeOne(replica).origins()).containsExactly(B);
 
         hold(replica, 1, new Entry(Bytes.utf8("other"), Bytes.wrap(new byte[10_000]), new Version(2, B)));
         queue.extend("t", B, 1, 1);
 
-        assertThat(Stream.generate(() -> takeOne(queue, replica).origins().get(0))
-                        .limit(6))
+        assertThat(Stream.generate(() -> takeOne(replica).origins().get(0)).limit(6))
                 .containsExactly(A, A, A, A, A, B);
     }
 }

@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Test;
  */
 class ReceivedRangesTest {
 
+    private final ReceivedRanges ranges = new ReceivedRanges();
+
     @Test
     void nothingIsHeldAtFirst() {
-        ReceivedRanges ranges = new ReceivedRanges();
         assertThat(ranges.watermark()).isZero();
         assertThat(ranges.knownUpTo()).isZero();
         assertThat(ranges.covers(1)).isFalse();
@@ -27,7 +28,6 @@ class ReceivedRangesTest {
 
     @Test
     void repeatedRangeChangesNothing() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(0, 9);
         ranges.cover(12, 14);
         ranges.cover(2, 5);
@@ -38,7 +38,6 @@ class ReceivedRangesTest {
 
     @Test
     void aRangeBeyondAGapIsHeldAndTheWatermarkStays() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(0, 3);
         ranges.cover(5, 7);
         assertThat(ranges.watermark()).isEqualTo(3);
@@ -47,7 +46,6 @@ class ReceivedRangesTest {
 
     @Test
     void filledGapAdvancesTheWatermarkOverAdjacentRanges() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(5, 7);
         ranges.cover(8, 9);
         ranges.cover(12, 14);
@@ -58,7 +56,6 @@ class ReceivedRangesTest {
 
     @Test
     void adjacentOrOverlappingRangesAreMerged() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(5, 7);
         ranges.cover(10, 12);
         ranges.cover(20, 22);
@@ -70,7 +67,6 @@ class ReceivedRangesTest {
 
     @Test
     void aRangeWithinAnotherAddsNothing() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(5, 12);
         ranges.cover(6, 9);
         ranges.cover(5, 12);
@@ -83,18 +79,17 @@ class ReceivedRangesTest {
                 Map.entry(0L, 2L), Map.entry(2L, 4L), Map.entry(6L, 8L), Map.entry(7L, 11L), Map.entry(20L, 21L)));
         for (long seed : TestSeeds.from(0, 50)) {
             Collections.shuffle(received, new Random(seed));
-            ReceivedRanges ranges = new ReceivedRanges();
-            received.forEach(range -> ranges.cover(range.getKey(), range.getValue()));
-            assertThat(ranges.watermark()).as("%s", ranges).isEqualTo(4);
-            assertThat(ranges.heldOutOfOrder())
-                    .as("%s", ranges)
+            ReceivedRanges shuffled = new ReceivedRanges();
+            received.forEach(range -> shuffled.cover(range.getKey(), range.getValue()));
+            assertThat(shuffled.watermark()).as("%s", shuffled).isEqualTo(4);
+            assertThat(shuffled.heldOutOfOrder())
+                    .as("%s", shuffled)
                     .containsExactly(Map.entry(6L, 11L), Map.entry(20L, 21L));
         }
     }
 
     @Test
     void refusedEntryCanBeCoveredLater() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(0, 4);
         ranges.markRefused(5);
         ranges.cover(5, 9);
@@ -104,7 +99,6 @@ class ReceivedRangesTest {
 
     @Test
     void watermarkStaysBeforeTheFirstRefusalEvenBeyondTheRefusalLimit() {
-        ReceivedRanges ranges = new ReceivedRanges();
         long last = 2L * ReceivedRanges.MAX_REFUSED;
         ranges.cover(0, last);
         LongStream.rangeClosed(2, last).forEach(ranges::markRefused);
@@ -118,7 +112,6 @@ class ReceivedRangesTest {
 
     @Test
     void rangesAfterRefusedEntriesAreHeldOutOfOrder() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(0, 9);
         ranges.markRefused(4);
         ranges.markRefused(7);
@@ -131,7 +124,6 @@ class ReceivedRangesTest {
     /** A replica records a refusal only for an entry that is not covered, so a refused entry must stay uncovered. */
     @Test
     void refusedTimestampIsNotCovered() {
-        ReceivedRanges ranges = new ReceivedRanges();
         ranges.cover(0, 9);
         ranges.markRefused(4);
         assertThat(LongStream.rangeClosed(1, 9).filter(ranges::covers)).containsExactly(1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);

@@ -31,6 +31,8 @@ class ExpiriesTest {
     private static final TopicConfig TOPIC = TopicConfig.of("t");
     private static final long START = 1_767_225_600_000L;
 
+    private final Node node = new Node();
+
     /** An initially empty node. Its times are milliseconds since the start. */
     private static final class Node {
         final CoreContext context = new CoreContext(NodeConfig.of(SELF), new SplittableRandom(1));
@@ -81,7 +83,6 @@ class ExpiriesTest {
 
     @Test
     void valueExpiresOnceAtItsDeadlineAndNotBefore() {
-        Node node = new Node();
         node.put("k", 100);
         assertThat(node.armed()).containsExactly(100L);
         node.at(99);
@@ -94,7 +95,6 @@ class ExpiriesTest {
 
     @Test
     void onlyAnEarlierDeadlineArmsANewTimer() {
-        Node node = new Node();
         node.put("first", 100);
         node.put("later", 200);
         node.put("as late", 100);
@@ -105,7 +105,6 @@ class ExpiriesTest {
 
     @Test
     void expiryArmsATimerForTheNextDeadline() {
-        Node node = new Node();
         node.put("first", 100);
         node.put("later", 250);
         node.armed();
@@ -119,7 +118,6 @@ class ExpiriesTest {
 
     @Test
     void valuesExpireByDeadlineAndThenInWriteOrder() {
-        Node node = new Node();
         node.put("z", 100);
         node.at(10);
         node.put("a", 90);
@@ -131,7 +129,6 @@ class ExpiriesTest {
 
     @Test
     void supersededValueDoesNotExpireItsSuccessor() {
-        Node node = new Node();
         node.put("k", 100);
         node.put("k", 0);
         node.armed();
@@ -143,7 +140,6 @@ class ExpiriesTest {
 
     @Test
     void rewrittenValueExpiresAtItsNewDeadline() {
-        Node node = new Node();
         node.put("k", 100);
         node.at(80);
         node.put("k", 100);
@@ -156,7 +152,6 @@ class ExpiriesTest {
     /** The value was deleted and its tombstone purged, but another node still held the value. */
     @Test
     void valueReceivedAgainExpiresAtItsNewDeadline() {
-        Node node = new Node();
         NodeId other = new NodeId("other", 1);
         Entry written = new Entry(Bytes.utf8("k"), Bytes.EMPTY, new Version(5, other), 100);
         node.receive(new Run(other, 0, 5, List.of(written)));
@@ -174,7 +169,6 @@ class ExpiriesTest {
 
     @Test
     void settingTheWallClockBackDoesNotDelayExpiry() {
-        Node node = new Node();
         node.put("k", 100);
         node.context.setClock(START - 3_600_000);
         node.at(99);
@@ -185,7 +179,6 @@ class ExpiriesTest {
 
     @Test
     void allOverdueValuesExpireAtTheNextTimerAfterATimeJump() {
-        Node node = new Node();
         node.put("k", 100);
         node.put("l", 10_000);
         node.at(3_600_000);
@@ -194,7 +187,6 @@ class ExpiriesTest {
 
     @Test
     void duplicateTimerArmsNoFurtherTimer() {
-        Node node = new Node();
         node.put("k", 100);
         node.put("l", 300);
         node.at(100);
@@ -206,7 +198,6 @@ class ExpiriesTest {
 
     @Test
     void deadlinesOfSupersededValuesDoNotAccumulate() {
-        Node node = new Node();
         for (int i = 1; i <= 100; i++) {
             node.put("k", 100L * i);
         }
@@ -218,7 +209,6 @@ class ExpiriesTest {
 
     @Test
     void maximumLifetimeDoesNotOverflow() {
-        Node node = new Node();
         node.put("k", Long.MAX_VALUE);
         assertThat(node.armed()).containsExactly(Long.MAX_VALUE - START);
         node.at(1_000_000_000);
@@ -227,7 +217,6 @@ class ExpiriesTest {
 
     @Test
     void simultaneousExpiriesAreProcessedInBatches() {
-        Node node = new Node();
         for (int i = 0; i < 600; i++) {
             node.put("k" + i, 100);
         }
