@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -48,20 +47,12 @@ class ReceiptsTest {
     }
 
     private Held held(Topic<String, String> topic, Version version, Ack wanted) {
-        CompletableFuture<@Nullable Held> held =
-                topic.whenHeldBy(version, wanted, WITHIN).toFuture();
-        cluster.runUntil(held::isDone);
-        return held.join();
+        return Objects.requireNonNull(cluster.await(topic.whenHeldBy(version, wanted, WITHIN)));
     }
 
     private Held notHeld(Topic<String, String> topic, Version version, Ack wanted) {
-        CompletableFuture<@Nullable Held> held =
-                topic.whenHeldBy(version, wanted, WITHIN).toFuture();
-        cluster.runUntil(held::isDone);
         Held[] why = new Held[1];
-        assertThatThrownBy(held::join)
-                .isInstanceOf(CompletionException.class)
-                .cause()
+        assertThatThrownBy(() -> held(topic, version, wanted))
                 .isInstanceOfSatisfying(NotHeldException.class, failure -> why[0] = failure.held());
         return why[0];
     }

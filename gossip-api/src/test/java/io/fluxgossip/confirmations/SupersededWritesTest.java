@@ -74,22 +74,14 @@ class SupersededWritesTest {
         return flags.join();
     }
 
-    @Test
-    void membersConfirmOnlyWhenTheyHoldTheSuccessor() {
+    /** The second node has never received the first write. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void membersConfirmOnlyWhenTheyHoldTheSuccessor(int asking) {
         eachSeed(cluster -> {
             List<Topic<String, String>> topics = cluster.topics(SPEC);
             Version first = writeAroundBacklog(topics.get(0));
-            assertThat(flagsAfter(cluster, topics.get(0).whenHeldBy(first, Ack.all(), LIMIT), topics))
-                    .containsOnly("second");
-        });
-    }
-
-    @Test
-    void nodeThatNeverReceivedWriteCanAwaitItsConfirmation() {
-        eachSeed(cluster -> {
-            List<Topic<String, String>> topics = cluster.topics(SPEC);
-            Version first = writeAroundBacklog(topics.get(0));
-            assertThat(flagsAfter(cluster, topics.get(1).whenHeldBy(first, Ack.all(), LIMIT), topics))
+            assertThat(flagsAfter(cluster, topics.get(asking).whenHeldBy(first, Ack.all(), LIMIT), topics))
                     .containsOnly("second");
         });
     }

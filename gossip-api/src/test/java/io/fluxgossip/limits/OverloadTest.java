@@ -7,6 +7,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.NodeSpecInternals;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Latches;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.OverloadedException;
@@ -59,7 +60,7 @@ class OverloadTest {
         CountDownLatch taken = new CountDownLatch(1);
         new Thread(() -> engine.loop().run(() -> {
                     taken.countDown();
-                    awaitQuietly(free);
+                    Latches.await(free, LIMIT);
                 }))
                 .start();
         assertThat(taken.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
@@ -68,14 +69,6 @@ class OverloadTest {
     @AfterEach
     void release() {
         free.countDown();
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
-        } catch (InterruptedException end) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Returns the first refusal. */

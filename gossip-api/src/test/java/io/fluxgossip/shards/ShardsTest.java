@@ -42,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -527,17 +526,7 @@ class ShardsTest {
 
     @Test
     void aChangedRowCostsOneStartAndANewInstanceTakesItsShare() {
-        checkCosts(2_000);
-    }
-
-    @Test
-    @Tag("long")
-    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
-    void costsAreTheSameWithAHundredThousandRows() {
-        checkCosts(100_000);
-    }
-
-    private void checkCosts(int rowCount) {
+        int rowCount = SampleSize.of(2_000, 100_000);
         Topic<String, String> rows = cluster.topics(SPEC).get(0);
         rows.putAll(Flux.range(0, rowCount).map(i -> Map.entry("k" + i, "v"))).subscribe();
         Map<String, String> started = new HashMap<>();

@@ -12,6 +12,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
+import io.fluxgossip.fixtures.Latches;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Address;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -55,19 +55,11 @@ class BlockingSubscribersTest {
         return node.topic(TestNodes.SPEC);
     }
 
-    private static void await(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     @Test
     void blockingSubscribersDoNotDelayOtherSubscribers() {
         Topic<String, String> topic = topic(NodeSpec.of("test", "n"));
         for (int i = 0; i < MANY; i++) {
-            topic.changes().subscribe(change -> await(end));
+            topic.changes().subscribe(change -> Latches.await(end, LIMIT));
         }
         CountDownLatch received = new CountDownLatch(MANY);
         for (int i = 0; i < MANY; i++) {
@@ -77,7 +69,7 @@ class BlockingSubscribersTest {
             topic.put("k", "v" + i).block(LIMIT);
         }
         topic.put("k", "last").block(LIMIT);
-        await(received);
+        Latches.await(received, LIMIT);
     }
 
     /** All threads of the scheduler block on a write, so the results must be delivered on other threads. */
@@ -96,7 +88,7 @@ class BlockingSubscribersTest {
                 }
             });
         }
-        await(written);
+        Latches.await(written, LIMIT);
         two.dispose();
     }
 
@@ -113,7 +105,7 @@ class BlockingSubscribersTest {
         Topic<String, String> topic = node.topic(TestNodes.SPEC);
         topic.ready().block(LIMIT);
         Version version = topic.put("k", "v").blockOptional(LIMIT).orElseThrow();
-        one.schedule(() -> await(end));
+        one.schedule(() -> Latches.await(end, LIMIT));
         CompletableFuture<@Nullable Held> held =
                 topic.whenHeldBy(version, Ack.all(), Duration.ofSeconds(1)).toFuture();
         time.advanceTimeBy(Duration.ofSeconds(2));
@@ -138,7 +130,7 @@ class BlockingSubscribersTest {
                         })
                         .subscribeOn(Schedulers.parallel()))
                 .blockLast(LIMIT);
-        await(run);
+        Latches.await(run, LIMIT);
     }
 
     @Test
@@ -155,7 +147,7 @@ class BlockingSubscribersTest {
         CountDownLatch signalled = new CountDownLatch(9);
         Runnable block = () -> {
             signalled.countDown();
-            await(end);
+            Latches.await(end, LIMIT);
         };
         Topic<String, String> closing = node.topic(TopicSpec.of("closing", Codec.utf8(), Codec.utf8()));
         closing.put("k", "v").block(LIMIT);
@@ -167,7 +159,7 @@ class BlockingSubscribersTest {
         time.advanceTimeBy(Duration.ofMinutes(3));
         node.dispose();
 
-        await(signalled);
+        Latches.await(signalled, LIMIT);
     }
 
     @Test
@@ -188,13 +180,13 @@ class BlockingSubscribersTest {
             for (int i = 0; i < MANY; i++) {
                 topic.changes(Watch.<String>all().updatesOnly()).subscribe(change -> {
                     received.countDown();
-                    await(end);
+                    Latches.await(end, LIMIT);
                 });
             }
 
             topic.put("k", "v").block(LIMIT);
 
-            await(received);
+            Latches.await(received, LIMIT);
             end.countDown();
         }
     }

@@ -6,6 +6,7 @@ import io.fluxgossip.Change;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.Latches;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.node.stream.KeyedSubscription;
@@ -179,7 +180,10 @@ class ChangesTest {
         CountDownLatch release = new CountDownLatch(1);
         Scheduler own = Schedulers.newBoundedElastic(1, 1_000, "own");
         Collector blocked = new Collector(Long.MAX_VALUE, keys, "last");
-        topic.changes().publishOn(own).doOnNext(change -> await(release)).subscribe(blocked);
+        topic.changes()
+                .publishOn(own)
+                .doOnNext(change -> Latches.await(release, LIMIT))
+                .subscribe(blocked);
 
         for (int i = 0; i < puts; i++) {
             topic.put("k" + i % keys, i >= puts - keys ? "last" : "v" + i).block(LIMIT);
@@ -214,14 +218,6 @@ class ChangesTest {
         }
         assertThat(delivery.waiting()).isEqualTo(watchers.size());
         assertThat(topic.get("k99")).isEqualTo("v9999");
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Waits until every key has its last value. */

@@ -19,6 +19,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.ViewException;
 import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -162,17 +162,7 @@ class ViewsPerUserTest {
     @Test
     @Tag("slow")
     void aChangeAndANewViewOfAnIndexCostTheirGroup() {
-        checkIndexCosts(20_000);
-    }
-
-    @Test
-    @Tag("long")
-    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
-    void aChangeAndANewViewCostTheirGroupAmongAMillionRows() {
-        checkIndexCosts(1_000_000);
-    }
-
-    private void checkIndexCosts(int rows) {
+        int rows = SampleSize.of(20_000, 1_000_000);
         long[] tenth = indexCosts(open("tenth", Codec.utf8()), rows / 10);
         long[] whole = indexCosts(orders, rows);
         assertThat(whole[0]).isLessThanOrEqualTo(Math.min(16_000, 2 * tenth[0]));

@@ -8,6 +8,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.NodeSpecInternals;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Latches;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.NodeClosedException;
@@ -164,7 +165,7 @@ class PutAllTest {
         CountDownLatch free = new CountDownLatch(1);
         Thread owner = new Thread(() -> engine.loop().run(() -> {
             taken.countDown();
-            awaitQuietly(free);
+            Latches.await(free, LIMIT);
         }));
         owner.start();
         assertThat(taken.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
@@ -178,13 +179,5 @@ class PutAllTest {
         owner.join(LIMIT.toMillis());
         assertThat(topic.size()).isEqualTo(1_000);
         assertThat(asking).hasSizeGreaterThan(1).doesNotContain(owner);
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
-        } catch (InterruptedException end) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tombstones are purged, and deleted keys stay deleted. */
@@ -77,32 +78,19 @@ class TombstoneTest {
         assertNoEntriesOrTombstones(nodes.toArray(SimulatedNode[]::new));
     }
 
-    static Stream<TopicConfig> topics() {
+    /** When the absence ends, the tombstone is active, dormant or purged. */
+    static Stream<Arguments> absences() {
         Stream<TopicConfig> forms = Stream.of(Reconciliation.values())
                 .filter(form -> form != Reconciliation.auto())
                 .map(ASYNC::withReconciliation);
-        return Stream.concat(Stream.of(ASYNC, SYNC, ASYNC.withExchanges(Exchanges.PUSH)), forms);
+        return Stream.concat(Stream.of(ASYNC, SYNC, ASYNC.withExchanges(Exchanges.PUSH)), forms)
+                .flatMap(topic -> Stream.of(Duration.ofSeconds(20), Duration.ofSeconds(40), PURGED_AFTER)
+                        .map(awayFor -> Arguments.of(topic, awayFor)));
     }
 
     @ParameterizedTest
-    @MethodSource("topics")
-    void deleteReachesNodesThatWereAway(TopicConfig topic) {
-        assertDeleteReachesPartitionedNodes(topic, Duration.ofSeconds(20));
-    }
-
-    @ParameterizedTest
-    @MethodSource("topics")
-    void aDeleteWithADormantTombstoneReachesNodesThatWereAway(TopicConfig topic) {
-        assertDeleteReachesPartitionedNodes(topic, Duration.ofSeconds(40));
-    }
-
-    @ParameterizedTest
-    @MethodSource("topics")
-    void aPurgedDeleteReachesNodesThatWereAway(TopicConfig topic) {
-        assertDeleteReachesPartitionedNodes(topic, PURGED_AFTER);
-    }
-
-    private void assertDeleteReachesPartitionedNodes(TopicConfig topic, Duration awayFor) {
+    @MethodSource("absences")
+    void deleteReachesNodesThatWereAway(TopicConfig topic, Duration awayFor) {
         List<SimulatedNode> nodes = start(topic, "a", "b", "away");
         nodes.get(0).put(TOPIC, "k", "old");
         nodes.get(0).put(TOPIC, "stays", "here");
