@@ -5,6 +5,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
@@ -17,6 +18,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.IntSummaryStatistics;
@@ -71,6 +73,7 @@ class WritersInATreeTest {
     @CsvSource({"64, 6.5", "200, 7.8"})
     @Tag("long")
     void largerTreeNeedsNoGraftAndFewMessages(int members, double maxMeanHops) {
+        assumeTrue(members <= SampleSize.of(64, 200));
         expectCheapWrites(members, maxMeanHops);
     }
 

@@ -11,17 +11,20 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that {@code converged()} advances during continuous writes. Time is virtual; each test prints its row for
@@ -32,28 +35,26 @@ class ConvergedUnderLoadTest {
 
     private static final int KEYS = 500;
 
+    /** The numbers of nodes and of writes per second. The first three run in every build. */
+    static Stream<Arguments> loads() {
+        return Stream.of(
+                        Arguments.of(5, 1),
+                        Arguments.of(5, 1_000),
+                        Arguments.of(50, 10),
+                        Arguments.of(5, 10),
+                        Arguments.of(50, 1),
+                        Arguments.of(50, 1_000))
+                .limit(SampleSize.of(3, 6));
+    }
+
     @ParameterizedTest
-    @CsvSource({"5, 1", "5, 10"})
+    @MethodSource("loads")
     @Tag("long")
     void pausesBetweenConvergedStatesAreBounded(int nodes, int rate) {
         assertThat(measure(nodes, rate, Mode.sync(), 0).silenceMillis).isLessThanOrEqualTo(1_500);
         assertThat(measure(nodes, rate, Mode.sync(), 0.1).silenceMillis).isLessThanOrEqualTo(5_000);
         Load async = measure(nodes, rate, Mode.async(ofSeconds(1)), 0);
         assertThat(async.silenceMillis).isLessThanOrEqualTo(2 * (long) async.spreadMillis.getAverage() + 1_000);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, 1000", "50, 1", "50, 10"})
-    @Tag("long")
-    void pausesStayBoundedWithMoreNodesOrWrites(int nodes, int rate) {
-        pausesBetweenConvergedStatesAreBounded(nodes, rate);
-    }
-
-    @Test
-    @Tag("long")
-    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
-    void pausesStayBoundedWithManyNodesAndWrites() {
-        pausesBetweenConvergedStatesAreBounded(50, 1_000);
     }
 
     @Test

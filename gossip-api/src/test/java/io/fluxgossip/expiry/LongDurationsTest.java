@@ -16,6 +16,7 @@ import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.internal.Durations;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -70,7 +71,7 @@ class LongDurationsTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, setting)) {
             List<Topic<String, String>> topics = cluster.topics(SPEC);
             topics.get(0).put("k", "v", Put.expiring(FOREVER)).subscribe();
-            cluster.advance(Duration.ofDays(1));
+            cluster.advance(Duration.ofHours(SampleSize.of(3, 24)));
             assertThat(topics.get(1).get("k")).isEqualTo("v");
         }
     }

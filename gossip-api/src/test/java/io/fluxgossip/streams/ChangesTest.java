@@ -10,6 +10,7 @@ import io.fluxgossip.fixtures.Latches;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.node.stream.KeyedSubscription;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ class ChangesTest {
         String replay = System.getProperty("gossip.seed", "");
         long first = replay.isEmpty() ? 1 : Long.parseLong(replay);
         System.err.println("changes: seeds from " + first);
-        LongStream.range(first, first + (replay.isEmpty() ? 10_000 : 1))
+        LongStream.range(first, first + (replay.isEmpty() ? SampleSize.of(3_000, 10_000) : 1))
                 .parallel()
                 .forEach(seed -> {
                     try {

@@ -9,6 +9,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +108,7 @@ class AgreementTest {
     @Tag("long")
     void completeAgreementIsNeverReportedFalselyUnderFaults() {
         int agreements = 0;
-        for (long seed : TestSeeds.from(1, 100)) {
+        for (long seed : TestSeeds.from(1, SampleSize.of(40, 100))) {
             Simulation simulation = new Simulation(seed);
             SplittableRandom random = simulation.randomForScenario();
             simulation
@@ -131,7 +132,7 @@ class AgreementTest {
             }
             agreements += checker.agreements;
         }
-        System.err.println(agreements + " agreements in 100 storms, all of them true");
+        System.err.println(agreements + " agreements in the storms, all of them true");
         assertThat(agreements).isPositive();
     }
 }

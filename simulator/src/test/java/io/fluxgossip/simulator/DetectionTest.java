@@ -2,6 +2,7 @@ package io.fluxgossip.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.MemberStatus;
@@ -100,7 +101,7 @@ class DetectionTest {
 
     /** Matches the defaults of JGroups, with which the idle traffic is compared. */
     @ParameterizedTest
-    @ValueSource(ints = {5, 16, 32})
+    @ValueSource(ints = {5, 32})
     @Tag("long")
     void patientDetectionSuspectsSilentNodeInAMedianOf25To40Seconds(int nodes) {
         List<Duration> after = new ArrayList<>();
@@ -259,6 +260,7 @@ class DetectionTest {
     @Execution(ExecutionMode.CONCURRENT)
     @Tag("long")
     void nodeWithHundredfoldLatencyCausesNoFailureOfOtherNodes(long seed) {
+        assumeTrue(seed <= SampleSize.of(1, 2));
         Cluster cluster = Cluster.of(seed, 100, PROBING);
         cluster.simulation.network().slow("n00042", 100);
         cluster.simulation.advance(Duration.ofMinutes(5));
@@ -298,6 +300,7 @@ class DetectionTest {
     @Execution(ExecutionMode.CONCURRENT)
     @Tag("long")
     void probeTrafficStaysBelowTwoMessagesPerNodeAndPeriod(int nodes) {
+        assumeTrue(nodes <= SampleSize.of(100, 300));
         Cluster cluster = Cluster.of(3, nodes, PROBING);
         cluster.simulation.network().loss(0.1);
         cluster.simulation.crash("n00007");

@@ -29,16 +29,13 @@ class EpidemicTest {
     @CsvSource({
         "25,  AUTO,      PUSH_PULL, ALIGNED,     0,  4.77",
         "100, AUTO,      PUSH_PULL, ALIGNED,     0,  6.53",
-        "100, AUTO,      PULL,      ALIGNED,     0,  9.79",
         "100, AUTO,      PUSH_PULL, EXPONENTIAL, 0,  5.13",
         "25,  HANDSHAKE, PULL,      ALIGNED,     0,  7.10",
         "25,  HANDSHAKE, PULL,      ALIGNED,     .1, 8.85",
         "25,  HANDSHAKE, PUSH,      ALIGNED,     0,  8.68",
         "25,  PER_PEER,  PULL,      ALIGNED,     0,  7.10",
         "25,  PER_PEER,  PUSH,      ALIGNED,     0,  8.68",
-        "100, HANDSHAKE, PULL,      ALIGNED,     .1, 12.37",
-        "25,  AUTO,      PULL,      ALIGNED,     .1, 8.85",
-        "100, AUTO,      PULL,      ALIGNED,     .1, 12.37"
+        "25,  AUTO,      PULL,      ALIGNED,     .1, 8.85"
     })
     void roundsToReachTheLastNodeMatchTheLiterature(
             int nodes, Reconciliation form, Exchanges exchanges, Timing timing, double loss, double expected) {

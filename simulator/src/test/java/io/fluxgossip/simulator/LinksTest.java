@@ -1,6 +1,7 @@
 package io.fluxgossip.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Dissemination;
@@ -12,6 +13,7 @@ import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -92,6 +94,7 @@ class LinksTest {
     @ValueSource(ints = {24, 40, 128})
     @Tag("long")
     void anIdleClusterHardlyOpensConnections(int nodes) {
+        assumeTrue(nodes <= SampleSize.of(40, 128));
         simulation.membership(Detection.probing());
         List<SimulatedNode> idle = start(nodes, Mode.sync(), Dissemination.auto());
         simulation.advance(Duration.ofMinutes(3));

@@ -10,6 +10,7 @@ import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -133,25 +134,26 @@ class PushTreeTest {
         assertThat(redundancyOf(sender)).isLessThan(0.5);
     }
 
-    /** 25,000 edges: 9,999 in the tree, each of the others announced in both directions. */
+    /** There are 2.5 edges per node: one in the tree, each of the others announced in both directions. */
     @Test
     @Tag("long")
-    void tenThousandNodesAreReachedByAsManyPayloadsAsThereAreReceivers() {
+    void thousandsOfNodesAreReachedByAsManyPayloadsAsThereAreReceivers() {
+        int nodes = SampleSize.of(2_000, 10_000);
         simulation.network().latency(Duration.ofMillis(50));
-        SimulatedNode sender = start(10_000).get(4_242);
+        SimulatedNode sender = start(nodes).get(4_242 % nodes);
         redundancyOfTheNext(10, sender);
         meter.reset();
         sender.put(TOPIC, "the eleventh", "v");
         simulation.advance(NodeConfig.ANNOUNCE_AFTER.minusMillis(1));
-        System.err.println("10,000 nodes: " + meter.entries + " payloads, " + meter.announcements
+        System.err.println(nodes + " nodes: " + meter.entries + " payloads, " + meter.announcements
                 + " announcements, last hop " + meter.lastHop);
         assertThat(simulation.isEqual(TOPIC)).as("the update reached everyone").isTrue();
-        assertThat(meter.entries).isEqualTo(9_999);
-        assertThat(meter.announcements).isBetween(29_000, 31_000);
+        assertThat(meter.entries).isEqualTo(nodes - 1);
+        assertThat(meter.announcements).isBetween(29 * nodes / 10, 31 * nodes / 10);
         simulation.advance(Duration.ofSeconds(5));
         assertThat(meter.announcements)
                 .as("those after the last push among them, one on each edge of the tree")
-                .isLessThan(41_000);
+                .isLessThan(41 * nodes / 10);
     }
 
     private static final class Meter implements Observer {

@@ -15,6 +15,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,7 @@ class RepairCostTest {
     @EnumSource(Reconciliation.class)
     @Tag("long")
     void oneKeyInAHundredThousandIsRepairedWithFewBytesWhileOthersWrite(Reconciliation reconciliation) {
-        TestSeeds.each(2, random -> expectRepairAfterACrash(random.nextLong(), reconciliation, KEYS));
+        TestSeeds.each(SampleSize.of(1, 2), random -> expectRepairAfterACrash(random.nextLong(), reconciliation, KEYS));
     }
 
     @ParameterizedTest

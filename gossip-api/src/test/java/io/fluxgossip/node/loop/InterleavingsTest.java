@@ -10,6 +10,7 @@ import io.fluxgossip.node.stream.LoggedChange;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.table.TrieSnapshot;
+import io.fluxgossip.storm.SampleSize;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,6 +36,9 @@ import reactor.core.scheduler.Schedulers;
 @Tag("interleavings")
 class InterleavingsTest {
     private static final int ORDERS = Integer.getInteger("gossip.orders", 500);
+
+    /** Number of orders for the scenarios with streams, in which one order takes up to eight times as long. */
+    private static final int STREAM_ORDERS = Integer.getInteger("gossip.orders", SampleSize.of(150, 500));
 
     /** Starts a thread for each task, so that Lincheck decides when it runs. */
     private static final class Threads implements Executor {
@@ -71,10 +75,14 @@ class InterleavingsTest {
         }
     }
 
-    /** The run without Lincheck initializes classes, which would make its first order differ from its replay. */
     private static void explore(Runnable scenario) {
+        explore(ORDERS, scenario);
+    }
+
+    /** The run without Lincheck initializes classes, which would make its first order differ from its replay. */
+    private static void explore(int orders, Runnable scenario) {
         scenario.run();
-        Lincheck.runConcurrentTest(ORDERS, scenario);
+        Lincheck.runConcurrentTest(orders, scenario);
     }
 
     private static void threeTasks(BiFunction<Runnable, Executor, Executor> loops) {
@@ -119,7 +127,7 @@ class InterleavingsTest {
 
     @Test
     void aSubscriberGetsTheLastValueBeforeItsStreamCompletes() {
-        explore(() -> {
+        explore(STREAM_ORDERS, () -> {
             Threads threads = new Threads();
             Scheduler delivery = Schedulers.fromExecutor(threads);
             Subscribers subscribers = new Subscribers(Deliveries.on(delivery, delivery));
@@ -211,7 +219,7 @@ class InterleavingsTest {
 
     @Test
     void subscribersThatArriveDuringAWriteGetTheLastValueWithLittleDemand() {
-        explore(() -> {
+        explore(STREAM_ORDERS, () -> {
             LoggedValue store = new LoggedValue();
             AtomicInteger[] last = {new AtomicInteger(), new AtomicInteger()};
             for (AtomicInteger seen : last) {
@@ -236,7 +244,7 @@ class InterleavingsTest {
 
     @Test
     void aSubscriberThatArrivesWhileTheLastOneCancelsMissesNoWrite() {
-        explore(() -> {
+        explore(STREAM_ORDERS, () -> {
             LoggedValue store = new LoggedValue();
             Disposable leaving = store.values(false).subscribe();
             store.threads.join();
@@ -251,7 +259,7 @@ class InterleavingsTest {
 
     @Test
     void aSubscriberThatFallsBehindWhileItReadsGetsTheLastValue() {
-        explore(() -> {
+        explore(STREAM_ORDERS, () -> {
             LoggedValue store = new LoggedValue();
             AtomicInteger last = new AtomicInteger();
             store.values(true).subscribe(last::set, failure -> last.set(-1));
