@@ -172,7 +172,7 @@ class BlockingSubscribersTest {
             for (int i = 0; i < 4 * Schedulers.DEFAULT_POOL_SIZE; i++) {
                 Schedulers.parallel().schedule(() -> {
                     while (end.getCount() > 0) {
-                        Thread.onSpinWait();
+                        // BlockHound would end the task at Thread.onSpinWait().
                     }
                 });
             }
