@@ -105,9 +105,14 @@ public final class JournalWriter {
     private final Replica replica;
     private final Fsync fsync;
     private final Consumer<Boolean> storageHealthListener;
-    private final JournalGate gate;
     private final RewritePolicy policy;
     private final RecordDates dates;
+
+    /**
+     * Completes when the journal keeps up again; null while it does. Until then writes are applied, but their results
+     * wait, which slows down a caller that waits for each result.
+     */
+    private volatile @Nullable OneTimeSignal backpressure;
 
     private Phase phase = Phase.IDLE;
 
@@ -205,7 +210,6 @@ public final class JournalWriter {
 
         this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
-        this.gate = new JournalGate(loop);
         this.changeCursor = attachCursor();
     }
 
@@ -317,7 +321,7 @@ public final class JournalWriter {
             measureExcess(); // Refused writes append nothing that would begin a rewrite.
         }
         totalBytes = journalBytes();
-        gate.setClosed(needsBackpressure());
+        setBackpressure(needsBackpressure());
         if (phase != Phase.IDLE || !hasPendingWork()) {
             return;
         }
@@ -397,7 +401,18 @@ public final class JournalWriter {
 
     /** Completes when writes need not be slowed down; usually at once. Safe from any thread. */
     public Mono<Void> whenKeepingUp() {
-        return gate.whenOpen();
+        OneTimeSignal signal = backpressure;
+        return signal == null ? Mono.empty() : signal.asMono().publishOn(loop.delivery());
+    }
+
+    private void setBackpressure(boolean isNeeded) {
+        OneTimeSignal signal = backpressure;
+        if (isNeeded && signal == null) {
+            backpressure = new OneTimeSignal();
+        } else if (!isNeeded && signal != null) {
+            backpressure = null;
+            signal.complete();
+        }
     }
 
     /** Returns whether a batch is needed, if only an empty one. */
@@ -677,7 +692,7 @@ public final class JournalWriter {
         assert loop.isWithin();
         phase = Phase.FINISHED;
         policy.returnLoan();
-        gate.setClosed(false);
+        setBackpressure(false);
         List<OneTimeSignal> waiters = removeAllWaiters();
         Generation replacing = mayDelete && otherBytes > 0 ? copyCompletedByBatch() : null;
         Sinks.Empty<Void> stored = Sinks.empty();
