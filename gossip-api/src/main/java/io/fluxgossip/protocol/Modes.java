@@ -22,33 +22,14 @@ import java.util.function.Function;
  * Switches the modes of topics. Switches for the whole cluster are entries of a built-in topic, so nodes that join
  * later receive them, and the last switch wins on all nodes.
  */
-final class Modes {
-
-    private final CoreContext context;
-    private final Topics topics;
-    private final PushScheduler pushScheduler;
-    private final Rounds rounds;
-    private final RunApplier runs;
-    private final LocalWrites writes;
-    private final OpenTopic builtIn;
-
-    Modes(
-            CoreContext context,
-            Topics topics,
-            PushScheduler pushScheduler,
-            Rounds rounds,
-            RunApplier runs,
-            LocalWrites writes,
-            OpenTopic builtIn) {
-        this.context = context;
-        this.topics = topics;
-        this.pushScheduler = pushScheduler;
-        this.rounds = rounds;
-        this.runs = runs;
-        this.writes = writes;
-        this.builtIn = builtIn;
-        pushScheduler.selectStrategy(builtIn);
-    }
+record Modes(
+        CoreContext context,
+        Topics topics,
+        PushScheduler pushScheduler,
+        Rounds rounds,
+        RunApplier runs,
+        LocalWrites writes,
+        OpenTopic builtIn) {
 
     /** Starts a topic in the mode to which the cluster was switched, or else in the mode of its configuration. */
     void onOpened(OpenTopic topic) {

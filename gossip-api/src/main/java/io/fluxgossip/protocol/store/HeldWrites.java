@@ -165,7 +165,7 @@ public final class HeldWrites {
             return new HashedWrite(keyHash, version, history == null || history.find(version.timestamp()) == null);
         }
         boolean isOnlyDropped = mayHaveDropped(last.version())
-                && keyIndex.histories().members().isPresent(last.version().origin());
+                && keyIndex.histories().isPresent(last.version().origin());
         return new HashedWrite(keyHash, version, last.ended() && !isOnlyDropped);
     }
 

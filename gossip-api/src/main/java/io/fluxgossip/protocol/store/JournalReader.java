@@ -11,6 +11,7 @@ import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Restores the replica of a durable topic from the records of its journal, which {@link JournalCursor} has produced.
@@ -20,7 +21,7 @@ import java.util.List;
 public final class JournalReader {
 
     /** While a journal is read, this node has not met any member yet, so all origins are treated as departed. */
-    static final MemberKnowledge NO_MEMBERS = origin -> false;
+    static final Predicate<NodeId> NO_MEMBERS = origin -> false;
 
     private static final long CLOCK_TOLERANCE_MILLIS = 1_000;
 

@@ -119,7 +119,7 @@ final class Restamping {
     }
 
     private void moveEntry(Entry old, long leaseMillis) {
-        if (old.isOwned() && isForeign(old) && !keyIndex.histories().members().isPresent(old.origin())) {
+        if (old.isOwned() && isForeign(old) && !keyIndex.histories().isPresent(old.origin())) {
             // The value is hidden, and moving it would show it.
             keyIndex.remove(old);
             updates.add(Update.dropped(old));

@@ -127,7 +127,7 @@ class DroppedValueMarksTest {
         small.capacity().setPartial(true);
         small.setMembers(JournalReader.NO_MEMBERS);
         assertThat(receive(small, both().orphaned()).refusal()).isEqualTo(MergeResult.Refusal.NONE);
-        small.setMembers(MemberKnowledge.ALL_PRESENT);
+        small.setMembers(_ -> true);
 
         assertThat(receive(small, both()).refusal()).isEqualTo(MergeResult.Refusal.TOPIC_FULL);
         assertThat(confirms(small, SECOND)).isFalse();
@@ -163,7 +163,7 @@ class DroppedValueMarksTest {
         assertThat(historyAt(replica).droppedAfter()).isEqualTo(1);
         assertThat(historyAt(replica).droppedUpTo()).isEqualTo(watermark);
 
-        replica.setMembers(MemberKnowledge.ALL_PRESENT);
+        replica.setMembers(_ -> true);
         replica.onMembersChanged(List.of(OWNER), List.of());
 
         assertThat(replica.heldWrites().mayHaveDropped(FIRST.version())).isTrue();

@@ -21,6 +21,7 @@ import io.fluxgossip.protocol.store.MergeResult.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class RunMergeTest {
 
     private boolean originsArePresent = true;
 
-    private final MemberKnowledge members = origin -> originsArePresent;
+    private final Predicate<NodeId> members = origin -> originsArePresent;
 
     @BeforeEach
     void setUpMembers() {
