@@ -24,9 +24,11 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.fluxgossip.time.SteppedTime;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,9 +52,10 @@ import reactor.core.publisher.Mono;
  * in a process of its own, at a tenth of the size and at the full size.
  */
 @Tag("long")
+@Tag("virtual-time")
 class FullSizeRecoveryTest {
 
-    private static final int KEYS = 400_000;
+    private static final int KEYS = SampleSize.of(50_000, 400_000);
     private static final int BUSY_KEYS = 10;
 
     private static final long MAX_STEP_BYTES = 4_000_000;
@@ -84,7 +87,13 @@ class FullSizeRecoveryTest {
     @ParameterizedTest
     @EnumSource
     void noEventHasAStepOrAHeapThatGrowsWithTheTopic(Kind kind) throws IOException, InterruptedException {
-        List<String> options = List.of("-Xmx3g", "-XX:+UseParallelGC");
+        List<String> options = List.of(
+                "-Xmx3g",
+                "-Xmn1g",
+                "-XX:+UseSerialGC",
+                "-XX:MarkSweepDeadRatio=0",
+                "-XX:TieredStopAtLevel=1",
+                "-Dgossip.thorough=" + Boolean.getBoolean("gossip.thorough"));
         Process process = ChildJvm.of(getClass(), options, kind.name())
                 .redirectErrorStream(true)
                 .start();
@@ -315,7 +324,9 @@ class FullSizeRecoveryTest {
                             .occupancy()
                             .heapBytes())
                     .sum();
-            return new Heap(LiveHeap.used(), charged);
+            System.gc();
+            return new Heap(
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(), charged);
         }
 
         private void runUntil(BooleanSupplier condition) {
