@@ -66,7 +66,7 @@ public record Receiver(
             case Message.PingReq request -> membership.onPingReq(peer, request.target());
             case Message.IndirectAck ack -> {
                 membership.onIndirectAck(peer, ack.target());
-                if (sync != null && SignOfLife.is(ack, peer)) {
+                if (sync != null && ack.target().equals(peer)) {
                     sync.link().onSignOfLife(context.nowMillis());
                 }
             }
