@@ -102,10 +102,6 @@ record TopicFactory(
                 loop, waits, members, health, confirmations, spec.name(), feed -> meters.register(spec.name(), feed));
         KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
         MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, settings, members, foreign);
-        // A replica that is still being read has cells that later records delete.
-        if (merged != null && content != null && content.isLoaded()) {
-            merged.load(replica);
-        }
         return merged != null
                 ? MergingTopicFactory.create(parts, services, merged)
                 : new ValueTopic<>(parts, services, members);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.MergingSpec;
@@ -14,10 +15,14 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.ForwardingJournal;
+import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.Latches;
+import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.storage.Storage;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -27,11 +32,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -46,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** No failed or hanging call of a storage costs stored data, and a start needs no room for all stored topics. */
 @Tag("virtual-time")
@@ -382,6 +390,42 @@ class StorageFaultsTest {
         assertThat(groups.elements("admins")).isEmpty();
         cluster.await(groups.ready());
         assertThat(groups.elements("admins")).containsOnly("kept");
+    }
+
+    @Test
+    void callerThatMayBlockSeesTheStoredCountsAlthoughTheLoopIsBusy() {
+        MergingSpec<CounterTopic<String>> spec =
+                TopicSpec.counter("hits", Codec.utf8()).durable(Fsync.eachWrite());
+        Duration limit = Duration.ofSeconds(30);
+        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+        CountDownLatch free = new CountDownLatch(1);
+        NodeSpec own = NodeSpec.of("test", "own")
+                .storage((name, id) -> disk.open(name, id).map(Changed::new))
+                .timers(time);
+        GossipNode first = Objects.requireNonNull(own.start(new NoNetwork()).block(limit));
+        first.topic(spec).add("page", 7).block(limit);
+        first.dispose();
+        first.onDispose().block(limit);
+        try (GossipNode node = Objects.requireNonNull(own.start(new NoNetwork()).block(limit))) {
+            time.advanceTimeBy(Duration.ofMinutes(6));
+            readings = records -> records.delaySubscription(Duration.ofMillis(20));
+            Loop loop = (Loop) Internals.field(node.topic(SPEC), "loop");
+            CountDownLatch busy = new CountDownLatch(1);
+            Thread.ofPlatform()
+                    .start(() -> loop.run(() -> {
+                        busy.countDown();
+                        Latches.await(free, limit);
+                    }));
+            Latches.await(busy, limit);
+
+            CompletableFuture<Long> count =
+                    CompletableFuture.supplyAsync(() -> node.topic(spec).get("page"), Thread.ofPlatform()::start);
+
+            assertThat(count.copy()).failsWithin(Duration.ofMillis(200));
+            free.countDown();
+            assertThat(count).succeedsWithin(limit).isEqualTo(7L);
+            node.dispose();
+        }
     }
 
     @Test

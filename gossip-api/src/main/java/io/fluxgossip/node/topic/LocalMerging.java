@@ -2,6 +2,7 @@ package io.fluxgossip.node.topic;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.MergingTopic;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import java.util.Objects;
@@ -46,5 +47,10 @@ final class LocalMerging<K, V> extends CellTopic<K, V> implements MergingTopic<K
     @Override
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change) {
         return update(key, values, change, current -> current);
+    }
+
+    @Override
+    public Mono<Version> remove(K key) {
+        return removeElement(key, () -> Bytes.EMPTY);
     }
 }

@@ -42,4 +42,9 @@ final class LocalSiblings<K, V> extends CellTopic<K, List<V>> implements Sibling
                 siblings -> change.apply(siblings == null ? List.of() : siblings),
                 siblings -> siblings.size() == 1 ? siblings.getFirst() : null);
     }
+
+    @Override
+    public Mono<Version> remove(K key) {
+        return removeElement(key, () -> Bytes.EMPTY);
+    }
 }
