@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -20,7 +20,9 @@ class CacheInvalidationTest {
 
     private static final Duration SOON = Duration.ofMillis(500);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 42);
+
     private final Map<String, String> database = new HashMap<>(Map.of("apple", "3", "pear", "5"));
 
     /** Keys that the second instance has read from the database. */
@@ -47,11 +49,6 @@ class CacheInvalidationTest {
 
     private Mono<String> load(String key) {
         return read(key).doOnSubscribe(start -> loads.add(key));
-    }
-
-    @AfterEach
-    void end() {
-        cluster.close();
     }
 
     private static @Nullable String get(CacheInvalidation cache, String key) {

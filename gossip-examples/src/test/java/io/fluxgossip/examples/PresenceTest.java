@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
@@ -18,7 +18,9 @@ class PresenceTest {
 
     private static final Duration SOON = Duration.ofMillis(500);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 42);
+
     private final Presence first = presenceOn("n1");
     private final Presence second = presenceOn("n2");
 
@@ -31,11 +33,6 @@ class PresenceTest {
 
     private Presence presenceOn(String node) {
         return new Presence(cluster.node(node).topic(Presence.PRESENCE));
-    }
-
-    @AfterEach
-    void end() {
-        cluster.close();
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the addresses of a service are those registered by running members. */
@@ -17,7 +17,9 @@ class ServiceRegistryTest {
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration FAILURE_IS_FOUND = Duration.ofMinutes(1);
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 42);
+
     private final ServiceRegistry registry = new ServiceRegistry(cluster.node("n1"));
 
     /** The addresses of the service orders that a subscriber at n1 sees. */
@@ -25,11 +27,6 @@ class ServiceRegistryTest {
 
     ServiceRegistryTest() {
         registry.addresses("orders").subscribe(seen::add);
-    }
-
-    @AfterEach
-    void end() {
-        cluster.close();
     }
 
     /** Registers a service on a node under an address that is the node's name. */

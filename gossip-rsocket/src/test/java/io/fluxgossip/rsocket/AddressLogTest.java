@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.fixtures.LogLines;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What a node logs about its address. */
 class AddressLogTest {
 
+    @AutoClose
     private final LogLines log = LogLines.ofAllLevels();
-
-    @AfterEach
-    void close() {
-        log.close();
-    }
 
     @Test
     void nodeBehindAProxyLogsBothAddresses() {

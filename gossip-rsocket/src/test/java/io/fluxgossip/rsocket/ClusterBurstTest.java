@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +69,8 @@ class ClusterBurstTest {
     private long lastOpenedNanos;
     private final LongAdder written = new LongAdder();
     private final Queue<MemberEvent> departures = new ConcurrentLinkedQueue<>();
+
+    @AutoClose
     private final LogLines log = LogLines.ofAll();
 
     /** Tracking each of about ten million buffers takes three times as long as the burst, so one in 128 is sampled. */
@@ -80,11 +82,6 @@ class ClusterBurstTest {
     @AfterAll
     static void watchAllBuffers() {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    }
-
-    @AfterEach
-    void detachLog() {
-        log.close();
     }
 
     @Test

@@ -15,7 +15,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,15 +31,13 @@ class ClusterKeyTest {
     private static final String OLD = "an old key of 24 letters";
     private static final String NEW = "a new key of 24 letters.";
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
-    private final LogLines log = new LogLines();
-    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    @AfterEach
-    void close() {
-        log.close();
-        cluster.close();
-    }
+    @AutoClose
+    private final LogLines log = new LogLines();
+
+    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     private void assertReplicate(GossipNode one, GossipNode other, String key) {
         other.topic(SPEC);

@@ -16,7 +16,7 @@ import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.transport.Transport;
 import io.fluxgossip.transport.internal.Visitor;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,12 +28,8 @@ class DiagnosisTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
     private static final String KEY = "a key of at least 16 letters";
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void diagnosisIdentifiesNodeWithoutAddingMember() {

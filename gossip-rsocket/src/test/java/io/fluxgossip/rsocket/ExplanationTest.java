@@ -15,7 +15,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.FaultyNetwork;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +25,10 @@ class ExplanationTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("topic", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
-    private final FaultyNetwork network = new FaultyNetwork();
 
-    @AfterEach
-    void end() {
-        cluster.close();
-    }
+    private final FaultyNetwork network = new FaultyNetwork();
 
     private GossipNode start(String name) {
         return cluster.start(name, spec -> spec.transport(network::over));

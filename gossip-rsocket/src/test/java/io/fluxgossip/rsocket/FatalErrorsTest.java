@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.LogLines;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -15,12 +15,9 @@ class FatalErrorsTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final FatalErrors fatal = new FatalErrors();
-    private final LogLines log = new LogLines();
 
-    @AfterEach
-    void close() {
-        log.close();
-    }
+    @AutoClose
+    private final LogLines log = new LogLines();
 
     private static Mono<String> thrown(Throwable error) {
         return Mono.just("socket").map(socket -> {

@@ -11,7 +11,7 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.testing.FaultyNetwork;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,9 @@ class FaultyNetworkTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("topic", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
     private final FaultyNetwork network = new FaultyNetwork();
     private final GossipNode nodeA = cluster.start("a", this::faulty);
     private final GossipNode nodeB = cluster.start("b", this::faulty);
@@ -37,11 +39,6 @@ class FaultyNetworkTest {
     void meet() {
         a.put("first", "a").block(Cluster.LIMIT);
         Await.until("they have met", () -> b.containsKey("first"));
-    }
-
-    @AfterEach
-    void end() {
-        cluster.close();
     }
 
     @Test

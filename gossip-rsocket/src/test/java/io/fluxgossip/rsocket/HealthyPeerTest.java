@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,14 +31,11 @@ class HealthyPeerTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
-    private final LogLines log = new LogLines();
 
-    @AfterEach
-    void close() {
-        log.close();
-        cluster.close();
-    }
+    @AutoClose
+    private final LogLines log = new LogLines();
 
     /**
      * Asserts that one of three writes arrives within a second. The others may be delayed by a stall of the machine.

@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,15 +37,12 @@ class ManyNodesTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
     private final FaultyNetwork network = new FaultyNetwork();
     private final Queue<MemberEvent> failures = new ConcurrentLinkedQueue<>();
     private final long begunNanos = System.nanoTime();
-
-    @AfterEach
-    void end() {
-        cluster.close();
-    }
 
     /** Tracking every buffer takes several times as long as the work of the nodes. */
     @BeforeAll

@@ -41,7 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -55,15 +55,13 @@ class RefusalTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
-    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final LogLines log = new LogLines();
 
-    @AfterEach
-    void close() {
-        log.close();
-        cluster.close();
-    }
+    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+    @AutoClose
+    private final LogLines log = new LogLines();
 
     private GossipNode node() {
         return cluster.start("a", spec -> spec.meters(registry));

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,7 +49,10 @@ class RollingUpdateTest {
 
     private final CertificateAuthority authority = CertificateAuthority.named("authority");
     private final CertificateAuthority stranger = CertificateAuthority.named("stranger");
+
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
     private final AtomicInteger started = new AtomicInteger();
 
     /** The error in the configuration of the new nodes. */
@@ -65,11 +68,6 @@ class RollingUpdateTest {
         Fault(String reason) {
             this.reason = reason;
         }
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private List<GossipNode> start(int nodes, List<GossipNode> others, Fault... faults) {

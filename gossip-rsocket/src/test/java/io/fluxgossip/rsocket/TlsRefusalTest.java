@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,20 +40,19 @@ class TlsRefusalTest {
 
     private final CertificateAuthority authority = CertificateAuthority.named("authority");
     private final CertificateAuthority stranger = CertificateAuthority.named("stranger");
+
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
+    @AutoClose
     private final LogLines log = new LogLines();
+
     private GossipNode node;
 
     @BeforeEach
     void start() {
         node = cluster.start("a", spec -> spec.tls(authority.tls("a")));
         node.topic(SPEC).put("ours", "1").block(Cluster.LIMIT);
-    }
-
-    @AfterEach
-    void close() {
-        log.close();
-        cluster.close();
     }
 
     /** Starts a second node that dials the first one and holds an entry that must not be replicated. */

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,8 +72,13 @@ class TlsRotationTest {
 
     private final CertificateAuthority old = CertificateAuthority.named("old");
     private final CertificateAuthority next = CertificateAuthority.named("next");
+
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
+    @AutoClose
     private final LogLines log = new LogLines();
+
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final List<Member> members = new ArrayList<>();
 
@@ -94,12 +99,6 @@ class TlsRotationTest {
     @AfterAll
     static void watchAllBuffers() {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    }
-
-    @AfterEach
-    void close() {
-        log.close();
-        cluster.close();
     }
 
     /** A node, its files, its cluster keys and its connections. */

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -33,12 +33,9 @@ class TlsTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
 
     private final CertificateAuthority authority = CertificateAuthority.named("authority");
-    private final Cluster cluster = new Cluster();
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private final Cluster cluster = new Cluster();
 
     private static void assertReplicate(GossipNode... nodes) {
         List<Topic<String, String>> topics =

@@ -21,7 +21,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -37,7 +37,9 @@ class TrackOnRealThreadsTest {
 
     private static final int VISITS = 20_000;
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
     private final SplittableRandom random = new SplittableRandom(TestSeeds.one());
 
     /** The encoded value and the stream of each subscription. */
@@ -56,11 +58,6 @@ class TrackOnRealThreadsTest {
             return bytes.toUtf8();
         }
     });
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private <T> T watched(T object) {
         objects.add(new WeakReference<>(object));

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.MemberEvent;
-import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -24,24 +21,11 @@ class TwoNodesTest {
 
     private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
 
-    private GossipNode a;
-    private GossipNode b;
+    @AutoClose
+    private final Cluster cluster = new Cluster();
 
-    @BeforeEach
-    void start() {
-        a = RSocketGossip.cluster("shop").name("a").startNow(LIMIT);
-        b = RSocketGossip.cluster("shop")
-                .name("b")
-                .seeds(Seeds.fixed(a.address().toString()))
-                .startNow(LIMIT);
-    }
-
-    @AfterEach
-    void stop() {
-        a.dispose();
-        b.dispose();
-        a.onDispose().then(b.onDispose()).block(LIMIT);
-    }
+    private final GossipNode a = cluster.start("a");
+    private final GossipNode b = cluster.start("b");
 
     @Test
     void aPutOnOneNodeIsSeenOnTheOther() {
@@ -85,13 +69,7 @@ class TwoNodesTest {
     }
 
     private void awaitMembers() {
-        StepVerifier.create(a.members().ofType(MemberEvent.Joined.class).take(1))
-                .expectNextMatches(joined -> joined.member().name().equals("b"))
-                .expectComplete()
-                .verify(LIMIT);
-        StepVerifier.create(b.members().ofType(MemberEvent.Joined.class).take(1))
-                .expectNextCount(1)
-                .expectComplete()
-                .verify(LIMIT);
+        Cluster.awaitMet(a, "b");
+        Cluster.awaitMet(b, "a");
     }
 }

@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -41,17 +41,14 @@ class ComposingStreamsTest {
         }
     }
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+
     private final Topic<String, Long> prices = topic("prices", Long.class);
 
     private <V> Topic<String, V> topic(String name, Class<V> type) {
         return cluster.topics(TopicSpec.of(name, Codec.utf8(), Codec.json(type)))
                 .get(0);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     /** Returns what a stream emits while these writes are made, one per second. */

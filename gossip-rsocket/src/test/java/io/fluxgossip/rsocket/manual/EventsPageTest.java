@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,15 +43,12 @@ class EventsPageTest {
 
     private static final TopicSpec<String, Order> SAVED = TopicSpec.of("saved", Codec.utf8(), Codec.json(Order.class));
 
+    @AutoClose
     private final Cluster cluster = new Cluster();
+
     private final GossipNode other = cluster.start("other");
     private final GossipNode node = cluster.start("node");
     private final Queue<Object> handled = new ConcurrentLinkedQueue<>();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void handle(@Nullable Object event) {
         Mono.delay(Duration.ZERO).block(Cluster.LIMIT); // Each handler may block.

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,9 @@ class AdviceOrderTest {
 
     private static final TransactionalOperator OUTER = TransactionalOperator.create(new ReactiveTransactions());
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+
     private final Cache there = Objects.requireNonNull(
             GossipCacheManager.overCaffeine(cluster.node("n2"), "", List.of()).getCache("prices"));
 
@@ -109,11 +111,6 @@ class AdviceOrderTest {
             meanwhile.run();
             return "overtaken";
         }
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private void loadOldRow() {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,13 +29,10 @@ import reactor.core.publisher.Flux;
 /** Evictions under load, with full heap budgets, across cuts, and at a shutdown. */
 class BusyCachesTest {
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1).latency(ofMillis(1));
-    private final Map<String, GossipCacheManager> managers = new HashMap<>();
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final Map<String, GossipCacheManager> managers = new HashMap<>();
 
     /** Starts caches on n1 and on a second node, n2. */
     private GossipNode start(UnaryOperator<NodeSpec> ofSecond) {

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,12 +85,8 @@ class CaffeineEquivalenceTest {
         }
     }
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private static Users cached(Users users, CacheManager manager) {
         CacheInterceptor caching = new CacheInterceptor();

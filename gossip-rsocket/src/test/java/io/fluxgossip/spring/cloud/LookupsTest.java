@@ -9,21 +9,18 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** A look-up decodes the offers only after a change, and always finds that change. */
 class LookupsTest {
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private final Services services = new Services(cluster.node("n1"));
     private final Topic<String, Services.Offer> offers = cluster.node("n1").topic(Services.OFFERS);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private void offer(String service, String node) {
         offers.put(node, new Services.Offer(service, node, "127.0.0.1", 8080, false, Map.of("version", "v2")))

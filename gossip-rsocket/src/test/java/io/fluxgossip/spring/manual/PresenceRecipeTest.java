@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import org.springframework.http.codec.ServerSentEvent;
@@ -29,7 +29,9 @@ class PresenceRecipeTest {
 
     private record Connection(String user) {}
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
     private final Topic<String, Connection> connections =
             cluster.node("n1").topic(TopicSpec.of("connections", Codec.utf8(), Codec.json(Connection.class)));
     private final View<String, Long> online = connections.view().countBy((id, connection) -> connection.user());
@@ -44,11 +46,6 @@ class PresenceRecipeTest {
         String id = UUID.randomUUID().toString();
         return connections.track(id, new Connection(user), Duration.ofSeconds(10), Flux.merge(1, diffs, heartbeat));
         // docs end
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

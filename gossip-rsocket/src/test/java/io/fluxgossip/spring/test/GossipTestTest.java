@@ -12,7 +12,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
@@ -37,13 +37,9 @@ class GossipTestTest {
     @Autowired
     private ApplicationContext context;
 
-    private final Disposable.Swap runningTime = Disposables.swap();
-
     /** The tests share the context, and with it the cluster. */
-    @AfterEach
-    void stopTime() {
-        runningTime.dispose();
-    }
+    @AutoClose("dispose")
+    private final Disposable.Swap runningTime = Disposables.swap();
 
     @Test
     void remoteWriteArrivesAfterVirtualTimeAdvances() {
