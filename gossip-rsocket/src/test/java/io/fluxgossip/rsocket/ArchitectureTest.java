@@ -13,13 +13,18 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks that the transport depends on messages but not on protocol internals, and exposes no RSocket type. */
-@AnalyzeClasses(packages = "io.fluxgossip.rsocket", importOptions = ImportOption.DoNotIncludeTests.class)
+/**
+ * Checks that the transport depends on messages but not on protocol internals, and exposes no RSocket type. Spring and
+ * MVStore are optional, so only one package may depend on each, and only the Spring configuration on that of MVStore.
+ */
+@AnalyzeClasses(packages = "io.fluxgossip", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")
 class ArchitectureTest {
 
     @ArchTest
     static final ArchRule transportDoesNotDependOnProtocolInternals = noClasses()
+            .that()
+            .resideInAPackage("io.fluxgossip.rsocket..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -45,6 +50,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyRSocketGossipCallsBlockingOperators = noClasses()
             .that()
+            .resideInAPackage("io.fluxgossip.rsocket..")
+            .and()
             .doNotBelongToAnyOf(RSocketGossip.class)
             .should()
             .callMethodWhere(
@@ -59,4 +66,36 @@ class ArchitectureTest {
             .haveSimpleName("RSocketGossip")
             .should()
             .haveRawReturnType(resideInAPackage("io.rsocket.."));
+
+    @ArchTest
+    static final ArchRule onlyMvstorePackageDependsOnH2 = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.fluxgossip.mvstore")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.h2..");
+
+    @ArchTest
+    static final ArchRule onlySpringPackageDependsOnMvstorePackage = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.fluxgossip.mvstore", "io.fluxgossip.spring")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.fluxgossip.mvstore");
+
+    @ArchTest
+    static final ArchRule onlySpringPackageDependsOnSpring = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.fluxgossip.spring..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.springframework..", "io.fluxgossip.spring..");
+
+    @ArchTest
+    static final ArchRule springPackageDoesNotDependOnProtocolNettyOrRSocket = noClasses()
+            .that()
+            .resideInAPackage("io.fluxgossip.spring..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.fluxgossip.protocol..", "io.netty..", "io.rsocket..");
 }
