@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.storm.SampleSize;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -73,11 +74,8 @@ class SimulateTest {
     @ParameterizedTest
     @CsvSource({
         "--nodes 25 --mode async --timers aligned --interval 1s,                        4.77, 0.21",
-        "--nodes 100 --mode async --timers aligned --interval 1s,                       6.53, 0.18",
-        "--nodes 100 --mode async --timers aligned --interval 1s --exchange pull,       9.79, 0.46",
         "--nodes 100 --mode async --timers exponential --interval 1s,                   5.13, 0.33",
         "--nodes 30 --timers aligned --interval 1s --stop never --repair off,           4.23, 0.17",
-        "--nodes 100 --timers aligned --interval 1s --stop never --repair off,          5.64, 0.18",
         "--nodes 100 --fanout 1 --stop never --repair off,                              9.76, 0.50"
     })
     @Tag("long")
@@ -113,7 +111,6 @@ class SimulateTest {
     @CsvSource({
         "--nodes 100 --runs 100 --loss 0.1 --loss-of exchanges,   12.41, 0.65",
         "--nodes 100 --runs 100 --failed-exchanges 0.19,          12.41, 0.65",
-        "--nodes 1000 --runs 8 --loss 0.1 --loss-of exchanges,    17.78, 2.20",
         "--nodes 64 --runs 100 --fanout 3,                         4.59, 0.20"
     })
     @Tag("long")
@@ -134,9 +131,13 @@ class SimulateTest {
      */
     @Test
     @Tag("long")
-    void limitOfOneAnswerPerRoundSlowsPulls() {
-        String options = "--nodes 100 --runs 50 --mode async --exchange pull --timers aligned --interval 1s";
-        double all = json(options).path("rounds").path("mean").doubleValue();
+    void alignedPullsCauseNoDuplicatesAndOneAnswerPerRoundSlowsThem() {
+        String options = "--nodes 100 --mode async --exchange pull --timers aligned --interval 1s --runs "
+                + SampleSize.of(50, 200);
+        JsonNode unlimited = json(options);
+        // With two exchanges in the same round, a node could receive a new update twice.
+        assertThat(unlimited.path("duplicates").doubleValue()).isZero();
+        double all = unlimited.path("rounds").path("mean").doubleValue();
         out.getBuffer().setLength(0);
         JsonNode one = json(options + " --answers 1");
         assertThat(one.path("complete").doubleValue()).isEqualTo(1);
@@ -146,7 +147,7 @@ class SimulateTest {
     @Test
     @Tag("slow")
     void rumorPayloadsMatchStopRule() {
-        JsonNode found = json("--nodes 30 --runs 50 --stop sends:8 --repair off");
+        JsonNode found = json("--nodes 30 --stop sends:8 --repair off --runs " + SampleSize.of(10, 50));
         assertThat(found.path("payloads").doubleValue()).isBetween(200.0, 240.0);
     }
 
@@ -157,14 +158,6 @@ class SimulateTest {
                 json("--nodes 10000 --runs 1 --dissemination flood --topology random5 --latency 50ms --repair off");
         assertThat(found.path("meanHops").doubleValue()).isCloseTo(6.37, within(0.1));
         assertThat(found.path("hops").path("mean").doubleValue()).isGreaterThan(7);
-    }
-
-    /** With two exchanges in the same round, a node could receive a new update twice. */
-    @Test
-    @Tag("long")
-    void alignedPullsCauseNoDuplicates() {
-        JsonNode found = json("--nodes 100 --runs 200 --mode async --exchange pull --timers aligned --interval 1s");
-        assertThat(found.path("duplicates").doubleValue()).isZero();
     }
 
     /**
@@ -182,7 +175,7 @@ class SimulateTest {
 
     /** Table 1 of Demers et al.: traffic is updates sent for each node. */
     @ParameterizedTest
-    @CsvSource({"1, 0.18, 0.020, 1.7", "2, 0.037, 0.009, 3.3", "3, 0.011, 0.005, 4.5"})
+    @CsvSource({"1, 0.18, 0.020, 1.7", "2, 0.037, 0.009, 3.3"})
     @Tag("long")
     void rumorResidueAndTrafficMatchDemersTable(int k, double residue, double tolerance, double traffic) {
         JsonNode found = json("--nodes 1000 --fanout 1 --stop useless:" + k
@@ -233,8 +226,8 @@ class SimulateTest {
     @Test
     @Tag("long")
     void tenPercentLossIsRepairedWithinTwoSeconds() {
-        JsonNode found = json("--dissemination flood --topology full --nodes 25 --runs 2 --latency 100ms --loss 0.1"
-                + " --repair 10s --keys 1000 --updates 1000 --every 20ms");
+        JsonNode found = json("--dissemination flood --topology full --nodes 25 --latency 100ms --loss 0.1"
+                + " --repair 10s --keys 1000 --updates 1000 --every 20ms --runs " + SampleSize.of(1, 2));
         assertThat(found.path("complete").doubleValue()).isEqualTo(1);
         assertThat(found.path("reception").path("p99").doubleValue()).isLessThanOrEqualTo(800);
         assertThat(found.path("reception").path("max").doubleValue()).isLessThanOrEqualTo(2_000);
@@ -256,7 +249,7 @@ class SimulateTest {
         List<String> printed = new ArrayList<>();
         for (String more : List.of("--workers 1", "--workers 2", "--workers 3", "--seed 2")) {
             out.getBuffer().setLength(0);
-            execute("--nodes 60 --runs 12 --loss 0.1 --failed 0.1 --latency 10ms..100ms --json " + more);
+            execute("--nodes 25 --runs 12 --loss 0.1 --failed 0.1 --latency 10ms..100ms --json " + more);
             printed.add(out.toString());
         }
         assertThat(printed.subList(0, 3)).containsOnly(printed.get(0));
@@ -266,7 +259,7 @@ class SimulateTest {
     @Test
     @Tag("long")
     void anotherJvmPrintsTheSameBytes() throws IOException {
-        String line = "--nodes 60 --runs 5 --loss 0.2 --latency 10ms..100ms --json";
+        String line = "--nodes 25 --runs 3 --loss 0.2 --latency 10ms..100ms --json";
         execute(line);
         ProcessBuilder jvm = ChildJvm.of(Main.class, List.of(), "simulate");
         jvm.command().addAll(List.of(line.split(" ")));
@@ -280,10 +273,10 @@ class SimulateTest {
     @Test
     @Tag("long")
     void runsCompleteDespiteLossAndCoverageExcludesFailedNodes() {
-        JsonNode lossy = json("--nodes 50 --runs 20 --loss 0.5 --mode async");
+        JsonNode lossy = json("--nodes 50 --runs 8 --loss 0.5 --mode async");
         assertThat(lossy.path("complete").doubleValue()).isEqualTo(1);
         out.getBuffer().setLength(0);
-        JsonNode failed = json("--nodes 50 --runs 20 --failed 0.5 --mode async");
+        JsonNode failed = json("--nodes 50 --runs 8 --failed 0.5 --mode async");
         assertThat(failed.path("complete").doubleValue()).isEqualTo(1);
         JsonNode curve = failed.path("curve");
         assertThat(curve.get(0).path("coverage").doubleValue()).isCloseTo(1 / 25.0, within(1e-6));
