@@ -21,6 +21,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
  * prints the figures of benchmarks/results/costs.md.
  */
 @Tag("long")
+@Tag("virtual-time")
 class ConvergedTrafficTest {
 
     private static final int NODES = Integer.getInteger("gossip.nodes", 50);

@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.compatibility.NeedsRelease;
+import io.fluxgossip.storm.SampleSize;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A cluster over real frames that is large enough for a push tree, and in which most pairs are not connected. */
 @Tag("long")
+@Tag("virtual-time")
 class LargeClusterTest {
 
     private static final int NODES = 40;
@@ -112,7 +114,7 @@ class LargeClusterTest {
         wire.stopListening("hidden");
         time.advanceTimeBy(ofSeconds(60));
         long joinedMillis = time.now(TimeUnit.MILLISECONDS);
-        time.advanceTimeBy(ofMinutes(10));
+        time.advanceTimeBy(ofMinutes(SampleSize.of(4, 10)));
 
         assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.membersSince(joinedMillis)).hasSize(NODES));

@@ -3,6 +3,7 @@ package io.fluxgossip.examples.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +28,7 @@ class MaelstromPartitionTest {
     @Tag("long")
     void broadcastsDuringPartitionsReachAllNodesAfterHeal(String option) {
         System.out.println("seed " + SEED);
-        VirtualMaelstrom cluster = new VirtualMaelstrom(25, Duration.ofMillis(100), option).start();
+        VirtualMaelstrom cluster = new VirtualMaelstrom(SampleSize.of(10, 25), Duration.ofMillis(100), option).start();
         cluster.advance(Duration.ofSeconds(5));
         BroadcastLoad load = new BroadcastLoad(cluster, SEED);
         for (int partition = 0; partition < 2; partition++) {
