@@ -9,6 +9,7 @@ import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.storage.Storage;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,9 +41,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
+@Tag("virtual-time")
 class CrashTest implements RecordingFiles.Listener {
 
-    private static final int ONE_IN = Boolean.getBoolean("gossip.thorough") ? 1 : 40;
+    private static final int ONE_IN = SampleSize.of(40, 1);
+    private static final int WRITES = SampleSize.of(200, 500);
+    private static final int WRITES_PER_RUN = WRITES * 2 / 5;
     private static final int BLOCK = 4_096;
 
     private final SplittableRandom random = new SplittableRandom(TestSeeds.one());
@@ -67,8 +71,8 @@ class CrashTest implements RecordingFiles.Listener {
         Storage storage = new InlineStorage(RecordingFiles.in(folder, this));
         SplittableRandom workload = new SplittableRandom(1);
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1, node -> node.storage(storage))) {
-            for (int number = 1; number <= 500; number++) {
-                if (number % 200 == 0) {
+            for (int number = 1; number <= WRITES; number++) {
+                if (number % WRITES_PER_RUN == 0) {
                     cluster.node("n1").dispose();
                     cluster.advance(Duration.ofSeconds(1));
                     cluster.restart("n1");

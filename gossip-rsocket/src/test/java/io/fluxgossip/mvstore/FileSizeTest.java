@@ -9,6 +9,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.storage.Storage;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A file stays near the size of its data, and a node gets out of a disk that it has filled. */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
+@Tag("virtual-time")
 class FileSizeTest implements RecordingFiles.Listener {
 
     private static final TopicSpec<String, byte[]> SPEC =
@@ -69,16 +71,16 @@ class FileSizeTest implements RecordingFiles.Listener {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 1000, 70, 1, 12000, true",
-        "1, 1000, 70, 1, 8000, false",
-        "1, 10000, 1500, 200, 150, true",
-        "1, 10000, 1500, 200, 150, false",
-        "1, 3000, 1500, 1, 5000, true",
-        "40, 10, 1000, 40, 150, true",
-        "1, 20, 50000, 5, 100, true"
+        "1, 1000, 70, 1, 4000, 12000, true",
+        "1, 1000, 70, 1, 2700, 8000, false",
+        "1, 10000, 1500, 200, 80, 150, true",
+        "1, 10000, 1500, 200, 80, 150, false",
+        "1, 3000, 1500, 1, 1700, 5000, true",
+        "40, 10, 1000, 40, 50, 150, true",
+        "1, 20, 50000, 5, 35, 100, true"
     })
     void fileTakesAboutThreeTimesItsDataPlusThreeMegabytes(
-            int topicCount, int keys, int bytes, int perSecond, int seconds, boolean isForced) {
+            int topicCount, int keys, int bytes, int perSecond, int seconds, int thoroughSeconds, boolean isForced) {
         try (SimulatedCluster cluster = start()) {
             List<Topic<String, byte[]>> topics = IntStream.range(0, topicCount)
                     .mapToObj(i -> cluster.node("n1")
@@ -86,7 +88,7 @@ class FileSizeTest implements RecordingFiles.Listener {
                                     .durable(isForced ? Fsync.every(Duration.ofSeconds(1)) : Fsync.never())))
                     .toList();
             topics.forEach(topic -> IntStream.range(0, keys).forEach(key -> put(topic, key, bytes)));
-            for (int second = 0; second < seconds; second++) {
+            for (int second = 0; second < SampleSize.of(seconds, thoroughSeconds); second++) {
                 for (int i = 0; i < perSecond; i++) {
                     put(topics.get(i % topicCount), random.nextInt(keys), bytes);
                 }
@@ -94,20 +96,24 @@ class FileSizeTest implements RecordingFiles.Listener {
             }
         }
 
-        assertThat(largest).isLessThan(3L * topicCount * keys * (bytes + 30) + (3 << 20));
+        long limit = 3L * topicCount * keys * (bytes + 30) + (3 << 20);
+        assertThat(written).as("bytes written, so that space had to be reused").isGreaterThan(limit);
+        assertThat(largest).isLessThan(limit);
     }
 
     @Test
     void fileFitsTheRecommendedVolumeIfEachWriteIsSynced() {
         try (SimulatedCluster cluster = start()) {
             Topic<String, byte[]> topic = cluster.node("n1").topic(SPEC.durable());
-            for (int i = 0; i < 8_000; i++) {
+            for (int i = 0; i < SampleSize.of(4_000, 8_000); i++) {
                 put(topic, i % 2_000, 1_000);
                 cluster.advance(Duration.ofMillis(10));
             }
         }
 
-        assertThat(largest).isLessThan(4L * 2_000 * 1_030 + 10_000_000);
+        long limit = 4L * 2_000 * 1_030 + 10_000_000;
+        assertThat(written).as("bytes written, so that space had to be reused").isGreaterThan(limit);
+        assertThat(largest).isLessThan(limit);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.storage.Storage;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -40,7 +41,7 @@ class MvStorageTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final NodeId NODE = new NodeId("web-0", 1);
-    private static final int FLIPS = Integer.getInteger("gossip.flips", 150);
+    private static final int FLIPS = Integer.getInteger("gossip.flips", SampleSize.of(50, 150));
 
     private final Path directory;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Keeping the file small costs few syncs besides those that a topic's {@link Fsync} asks for. */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
+@Tag("virtual-time")
 class SyncCountTest implements RecordingFiles.Listener {
 
     private int syncs;

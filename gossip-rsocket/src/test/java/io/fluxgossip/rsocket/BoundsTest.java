@@ -9,6 +9,7 @@ import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.bounds.Bound;
+import io.fluxgossip.storm.SampleSize;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -166,7 +167,7 @@ class BoundsTest {
     void randomFramesCauseNoLibraryWarningOrStackTrace() throws IOException {
         SplittableRandom random = new SplittableRandom(TestSeeds.one());
         try (LogLines all = LogLines.ofAll()) {
-            for (int i = 0; i < 2_000; i++) {
+            for (int i = 0; i < SampleSize.of(600, 2_000); i++) {
                 try (RawPeer peer = new RawPeer(node.address())) {
                     if (random.nextInt(4) > 0) {
                         peer.greet("x" + i % 10);

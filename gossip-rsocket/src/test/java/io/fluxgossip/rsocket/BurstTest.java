@@ -11,6 +11,7 @@ import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SampleSize;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -21,9 +22,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class BurstTest {
 
-    private static final int PUTS = 1_000_000;
+    private static final int PUTS = SampleSize.of(300_000, 1_000_000);
     private static final int KEYS = 1_000;
-    private static final long LIMIT_BYTES = 64L << 20;
+    private static final long LIMIT_BYTES = (64L << 20) * PUTS / 1_000_000;
 
     private static final TopicSpec<String, String> SPEC =
             TopicSpec.of("t", Codec.utf8(), Codec.utf8()).mode(Mode.sync().repairEvery(Duration.ofSeconds(1)));

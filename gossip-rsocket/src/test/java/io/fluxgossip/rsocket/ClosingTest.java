@@ -15,6 +15,7 @@ import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.mvstore.JournalDump;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.storm.SampleSize;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class ClosingTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void exactlyTheWritesThatCompletedAreStoredAndStreamed(boolean closesNode, @TempDir Path all) {
-        for (int round = 0; round < 5; round++) {
+        for (int round = 0; round < SampleSize.of(2, 5); round++) {
             Path directory = all.resolve("round" + round);
             Set<String> completed = ConcurrentHashMap.newKeySet();
             try (GossipNode node = start(directory)) {
@@ -180,7 +181,7 @@ class ClosingTest {
 
     @Test
     void dropBesideAnOpeningFailsOrComesFirst(@TempDir Path directory) {
-        List<TopicSpec<String, String>> rooms = IntStream.range(0, 30)
+        List<TopicSpec<String, String>> rooms = IntStream.range(0, SampleSize.of(9, 30))
                 .mapToObj(room ->
                         TopicSpec.of("room" + room, Codec.utf8(), Codec.utf8()).durable())
                 .toList();

@@ -13,6 +13,7 @@ import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.storm.SampleSize;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.util.ResourceLeakDetector;
@@ -44,11 +45,11 @@ class ClusterBurstTest {
 
     private static final int NODES = 16;
     private static final int PEERS = NODES - 1;
-    private static final int PUTS = Integer.getInteger("gossip.puts", 300_000);
+    private static final int PUTS = Integer.getInteger("gossip.puts", SampleSize.of(100_000, 300_000));
     private static final int KEYS = 1_000;
     private static final int WRITERS = 2;
     private static final long COPIES = (long) PEERS * PUTS;
-    private static final long LIMIT_BYTES = 128L << 20;
+    private static final long LIMIT_BYTES = (128L << 20) * Math.min(PUTS, 300_000) / 300_000;
 
     /** How long connections must be stable; longer than the delay before an unreachable peer is dialled again. */
     private static final Duration FORMED = Duration.ofSeconds(2);

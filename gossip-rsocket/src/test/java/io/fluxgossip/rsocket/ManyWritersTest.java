@@ -10,6 +10,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.RepeatedTest;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.Disposable;
 
 /** Eight threads write at once while two real nodes exchange every millisecond. */
@@ -32,7 +35,12 @@ class ManyWritersTest {
     private static final TopicSpec<String, String> SPEC =
             TopicSpec.of("t", Codec.utf8(), Codec.utf8()).mode(Mode.async(Duration.ofMillis(1)));
 
-    @RepeatedTest(20)
+    static IntStream repetitions() {
+        return IntStream.range(0, SampleSize.of(4, 20));
+    }
+
+    @ParameterizedTest
+    @MethodSource("repetitions")
     void allWritesArriveAndNoDigestCoversMissingEntry() throws Exception {
         try (Cluster cluster = new Cluster()) {
             Topic<String, String> here = cluster.start("a").topic(SPEC);

@@ -15,6 +15,7 @@ import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.storm.SampleSize;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -146,7 +147,7 @@ class NoFalseAlarmsTest {
                 .concatMap(tick -> writer.topic(FLAGS).put("sale", "v" + tick))
                 .onErrorComplete(NodeClosedException.class)
                 .subscribe();
-        for (int run = 0; run < 15; run++) {
+        for (int run = 0; run < SampleSize.of(6, 15); run++) {
             GossipNode node = cluster.start("reader" + run, settings -> settings.seeds(Seeds.fixed(writer.address())));
             Topic<String, String> flags = node.topic(FLAGS);
             List<CompletableFuture<?>> waiting = IntStream.range(9, 29)

@@ -25,6 +25,7 @@ import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.FrameReader;
 import io.fluxgossip.rsocket.wire.FrameWriter;
 import io.fluxgossip.rsocket.wire.Origins;
+import io.fluxgossip.storm.SampleSize;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBufAllocator;
 import io.rsocket.Payload;
@@ -193,7 +194,8 @@ class RefusalTest {
         GossipNode a = node();
         RSocket stranger = stranger(a, "stranger");
         SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < 1_000; i++) {
+        int rounds = SampleSize.of(300, 1_000);
+        for (int i = 0; i < rounds; i++) {
             byte[] noise = new byte[random.nextInt(1, 200)];
             random.nextBytes(noise);
             noise[0] = (byte) 0xFF;
@@ -202,7 +204,7 @@ class RefusalTest {
             Payload piece = stranger.requestStream(ByteBufPayload.create(noise)).blockLast(Cluster.LIMIT);
             Objects.requireNonNull(piece).release();
         }
-        Await.until("all are counted", () -> refused() >= 3_000);
+        Await.until("all are counted", () -> refused() >= 3 * rounds);
         assertThat(ask(stranger, new Frame.Tell(new Message.Exchange(List.of()))))
                 .isInstanceOf(Frame.Tell.class);
         stranger.dispose();

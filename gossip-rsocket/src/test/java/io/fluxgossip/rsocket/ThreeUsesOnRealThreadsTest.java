@@ -18,6 +18,7 @@ import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.Scope;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ class ThreeUsesOnRealThreadsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long SEED = TestSeeds.one();
-    private static final int REPLACEMENTS = 6;
+    private static final int REPLACEMENTS = SampleSize.of(3, 6);
     private static final int STEPS = 60;
     private static final TopicSpec<String, Long> SPEC = TopicSpec.of("numbers", Codec.utf8(), Codec.json(Long.class));
     private static final List<Mode> MODES = List.of(Mode.sync(), Mode.sync(ofMillis(20)), Mode.async(ofMillis(100)));
@@ -246,7 +247,7 @@ class ThreeUsesOnRealThreadsTest {
     void viewHasTheKeyThatChangesHasEmitted() {
         start();
         Instance only = serving.get(0);
-        int count = 2_000;
+        int count = SampleSize.of(600, 2_000);
         CompletableFuture<@Nullable List<String>> missing = only.topic
                 .changes(Watch.prefix("new"))
                 .ofType(Change.Put.class)

@@ -13,6 +13,7 @@ import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.OverloadedException;
+import io.fluxgossip.storm.SampleSize;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ import reactor.core.scheduler.Schedulers;
 class TrackOnRealThreadsTest {
 
     private static final int VISITS = 20_000;
+    private static final int RANDOM_VISITS = SampleSize.of(5_000, VISITS);
 
     @AutoClose
     private final Cluster cluster = new Cluster();
@@ -102,7 +104,7 @@ class TrackOnRealThreadsTest {
         GossipNode node = cluster.start("node");
         other.topic(spec);
 
-        cancelledVisits(node.topic(spec), VISITS).block(LIMIT);
+        cancelledVisits(node.topic(spec), RANDOM_VISITS).block(LIMIT);
 
         assertThat(begun).hasPositiveValue();
         expectNothingLeft(node, other);
@@ -144,10 +146,10 @@ class TrackOnRealThreadsTest {
         Disposable.Composite staying =
                 Disposables.composite(visit(topic, VISITS).subscribe());
         assertThat(begun).hasValue(0);
-        cancelledVisits(topic, VISITS / 2).block(LIMIT);
+        cancelledVisits(topic, RANDOM_VISITS / 2).block(LIMIT);
 
         seeds.tryEmitValue(List.of(other.address())).orThrow();
-        cancelledVisits(topic, VISITS / 2).then(topic.ready()).block(LIMIT);
+        cancelledVisits(topic, RANDOM_VISITS / 2).then(topic.ready()).block(LIMIT);
 
         Await.until(
                 "the visitor who has stayed is online", () -> other.topic(spec).containsKey("k" + VISITS));

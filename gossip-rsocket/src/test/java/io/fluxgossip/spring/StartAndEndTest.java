@@ -350,10 +350,9 @@ class StartAndEndTest {
                 .contains("no other member has been found for 10 s", "1 of 2 expected members");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("slow")
-    void writesDoNotKeepATestWaitingThatLacksMembers(boolean isWriterTheApplication) {
+    void writesDoNotKeepATestWaitingThatLacksMembers() {
         try (GossipNode first = RSocketGossip.cluster("shop")
                 .seeds(Seeds.fixed("127.0.0.1:1"))
                 .node(node -> node.expectedMembers(3))
@@ -361,7 +360,7 @@ class StartAndEndTest {
             Topic<String, Integer> ofFirst = first.topic(NUMBERS);
             Disposable writes = Flux.interval(Duration.ofMillis(500))
                     .filter(tick -> milestones.contains(LivenessState.CORRECT))
-                    .subscribe(tick -> (isWriterTheApplication
+                    .subscribe(tick -> (tick % 2 == 0
                                     ? contexts.get(0).getBean(GossipNode.class).topic(NUMBERS)
                                     : ofFirst)
                             .put("session" + tick, 1)

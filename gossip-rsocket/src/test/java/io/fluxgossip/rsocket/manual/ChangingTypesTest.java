@@ -14,6 +14,7 @@ import io.fluxgossip.View;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.TopicInfo;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,11 +34,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 /** Deploys each version of the guide's two recipes under writes and deletes, with one step back from each. */
 @Tag("slow")
+@Tag("virtual-time")
 class ChangingTypesTest {
 
     private static final int KEYS = 100;
@@ -174,8 +176,12 @@ class ChangingTypesTest {
                 product -> product.names().getOrDefault("en", ""));
     }
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, SampleSize.of(1, 3));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void renamingAFieldLosesNothing(int seed) {
         deployInTurn(
                 seed,
@@ -188,7 +194,7 @@ class ChangingTypesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void movingToANewTopicLosesNothing(int seed) {
         deployInTurn(
                 seed,

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.storm.SampleSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.RepeatedTest;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pastes the example of the README into a {@code main} method, and runs it in a JVM of its own. */
 class ReadmeTest {
@@ -71,7 +74,12 @@ class ReadmeTest {
         });
     }
 
-    @RepeatedTest(20)
+    static IntStream runs() {
+        return IntStream.range(0, SampleSize.of(4, 20));
+    }
+
+    @ParameterizedTest
+    @MethodSource("runs")
     @Tag("long")
     void examplePrintsThemInEachRun() throws IOException {
         assertExamplePrintsTheShownLines();

@@ -12,6 +12,7 @@ import io.fluxgossip.NotHeldException;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +31,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** The recipe that revokes an API key on five instances. */
+@Tag("virtual-time")
 class RevocationRecipeTest {
 
     private static final String KEY = "key-1";
@@ -113,12 +116,13 @@ class RevocationRecipeTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 40);
+        return LongStream.rangeClosed(1, SampleSize.of(6, 40));
     }
 
     /** One or two instances are cut off or paused, from before or during the call. The first updates the key. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void noInstanceAcceptsTheKeyAfterTheCall(long seed) {
         Random random = new Random(seed);
         try (SimulatedCluster cluster = fiveNodes(seed)) {

@@ -10,6 +10,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -92,7 +93,7 @@ class TopicsOnDemandTest {
 
     @Test
     @Tag("slow")
-    void thousandsOfTenantsSurviveACrashAndARollingUpdate() {
-        assertTenantsSurviveACrashAndARollingUpdate(2_000);
+    void manyTenantsSurviveACrashAndARollingUpdate() {
+        assertTenantsSurviveACrashAndARollingUpdate(SampleSize.of(300, 2_000));
     }
 }

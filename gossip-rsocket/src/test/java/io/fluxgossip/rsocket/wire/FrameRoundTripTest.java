@@ -12,6 +12,7 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
+import io.fluxgossip.storm.SampleSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -27,9 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every kind of message is read as it was written, by this codec and by generated code. */
+@Tag("virtual-time")
 class FrameRoundTripTest {
 
-    private static final int FRAMES = 2_000;
+    private static final int FRAMES = SampleSize.of(400, 2_000);
 
     @ParameterizedTest
     @EnumSource

@@ -8,6 +8,7 @@ import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
+import io.fluxgossip.storm.SampleSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -22,9 +23,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Checks that any input yields either a frame or a {@code MalformedFrameException}, and leaves the buffer unchanged.
  */
+@Tag("virtual-time")
 class HostileFrameTest {
 
-    private static final int FRAMES = 1_000;
+    private static final int FRAMES = SampleSize.of(200, 1_000);
 
     /** Lengths that exceed the remaining bytes of every frame in this test. */
     private static final long[] HUGE = {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.storm.SampleSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -14,13 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads frames of every kind with one or more random mutations: 300,000 in a build, or as many as
+ * Reads frames of every kind with one or more random mutations: 100,000 in a build, or as many as
  * {@code -Dgossip.frames=10000000} says.
  */
 @Tag("long")
+@Tag("virtual-time")
 class MutatedFrameTest {
 
-    private static final int FRAMES = Integer.getInteger("gossip.frames", 300_000);
+    private static final int FRAMES = Integer.getInteger("gossip.frames", SampleSize.of(100_000, 300_000));
 
     /** Number of mutated copies of each valid frame. Generating a valid frame takes longer than reading one. */
     private static final int MUTATIONS_PER_FRAME = 20;

@@ -18,6 +18,7 @@ import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.rsocket.wire.Frame.Tell;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
+import io.fluxgossip.storm.SampleSize;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -33,9 +34,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the reader accepts fields of later protocol versions, and the field order of other implementations. */
 @Tag("slow")
+@Tag("virtual-time")
 class UnknownFieldsTest {
 
-    private static final int FRAMES = 500;
+    private static final int FRAMES = SampleSize.of(100, 500);
 
     @ParameterizedTest
     @EnumSource

@@ -8,6 +8,7 @@ import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.TestTransactions.ReactiveTransactions;
 import io.fluxgossip.spring.TestTransactions.Transactions;
+import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ class CachesOnRealThreadsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final long SEED = TestSeeds.one();
     private static final int INSTANCES = 3;
-    private static final int ROUNDS = 250;
+    private static final int ROUNDS = SampleSize.of(100, 250);
     private static final int ROWS_PER_ROUND = 4;
 
     private final List<Instance> instances = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.benmanes.caffeine.cache.Policy;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.spring.Applications;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -133,7 +134,7 @@ class CaffeineEquivalenceTest {
     @Test
     @Tag("slow")
     void randomCallsHaveTheSameResultsAndAtMostOneMoreLoadPerMissWithoutAPut() {
-        for (long seed : TestSeeds.from(0, Long.getLong("gossip.seeds", 50))) {
+        for (long seed : TestSeeds.from(0, Long.getLong("gossip.seeds", SampleSize.of(15, 50)))) {
             CaffeineCacheManager springs = new CaffeineCacheManager();
             springs.setAsyncCacheMode(true);
             Users expected = new Users();

@@ -33,6 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 @Tag("storm")
 @Tag("long")
+@Tag("virtual-time")
 class EvictionStormTest {
 
     private static final int SEEDS = 10;

@@ -3,6 +3,7 @@ package io.fluxgossip.spring.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,9 +24,10 @@ import org.springframework.cache.Cache;
  * eviction that has arrived there. {@code -Dgossip.interleavings=100000} tries more of them.
  */
 @Tag("long")
+@Tag("virtual-time")
 class StaleValuesTest {
 
-    private static final int INTERLEAVINGS = Integer.getInteger("gossip.interleavings", 5_000);
+    private static final int INTERLEAVINGS = Integer.getInteger("gossip.interleavings", SampleSize.of(2_000, 5_000));
     private static final int STEPS = 40;
     private static final List<String> KEYS = List.of("tea", "milk");
 
