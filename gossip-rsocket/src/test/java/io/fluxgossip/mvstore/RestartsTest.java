@@ -246,16 +246,8 @@ class RestartsTest {
         damage("shop-0");
         Path mark = Recovery.lossMarkOf(directory.resolve("shop-0.mv"));
 
-        for (int start = 0; start < 2; start++) {
-            try (GossipNode node = node("shop-0").startNow(LIMIT)) {
-                Topic<String, String> flags = node.topic(FLAGS);
-                Await.until(
-                        "the way out",
-                        () -> node.currentHealth().reasons().toString().contains("delete " + mark));
-                assertThat(flags.ready().toFuture()).isNotDone();
-                assertThat(node.currentHealth().state()).isNotEqualTo(Health.State.UP);
-            }
-        }
+        assertWaitsForARefill("shop-0");
+        assertWaitsForARefill("shop-0");
         Files.delete(mark);
 
         try (GossipNode node = node("shop-0").startNow(LIMIT)) {

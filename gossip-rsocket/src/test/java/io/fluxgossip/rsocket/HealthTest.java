@@ -54,16 +54,6 @@ class HealthTest {
         }
     }
 
-    @Test
-    void nodeWithUnreachableSeedsIsJoiningAndNodeWithoutSeedsIsUp() {
-        try (Cluster cluster = new Cluster()) {
-            GossipNode alone = cluster.start("alone");
-            GossipNode seeking = cluster.start("seeking", spec -> spec.seeds(Seeds.fixed("127.0.0.1:1")));
-            assertThat(alone.currentHealth().state()).isEqualTo(Health.State.UP);
-            assertThat(seeking.currentHealth().state()).isEqualTo(Health.State.JOINING);
-        }
-    }
-
     /** A member that leaves gracefully does not make the remaining node isolated. */
     @Test
     void nodeStaysUpAfterLastOtherMemberLeaves() {

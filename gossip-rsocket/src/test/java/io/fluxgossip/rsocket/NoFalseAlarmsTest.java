@@ -7,6 +7,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -66,6 +67,8 @@ class NoFalseAlarmsTest {
     /** The watched counters of all nodes. A registry loses them when their node closes. */
     private final List<Meter> counters = new CopyOnWriteArrayList<>();
 
+    private final List<MemberEvent> failures = new CopyOnWriteArrayList<>();
+
     @AfterEach
     void close() {
         cluster.close();
@@ -103,6 +106,7 @@ class NoFalseAlarmsTest {
                         .seeds(seeds)
                         .meters(meters)
                         .node(spec -> spec.expectedMembers(2)));
+        node.members().ofType(MemberEvent.Failed.class).subscribe(failures::add);
         node.topic(FLAGS).put(version + index, "on").block(Cluster.LIMIT);
         return node;
     }
@@ -128,6 +132,7 @@ class NoFalseAlarmsTest {
                 .as("%s", log.warnings())
                 .isNotEmpty()
                 .allMatch(meter -> meter.measure().iterator().next().getValue() == 0);
+        assertThat(failures).isEmpty();
         assertThat(log.count("itself")).isZero();
         assertThat(log.errors()).isEmpty();
     }

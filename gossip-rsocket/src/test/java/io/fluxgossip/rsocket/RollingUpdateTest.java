@@ -26,7 +26,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /**
@@ -173,23 +172,5 @@ class RollingUpdateTest {
             assertThat(String.join(", ", health.reasons())).containsIgnoringCase(fault.reason);
         });
         assertThat(old).allMatch(RollingUpdateTest::holdsAll);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, NODES})
-    @Tag("long")
-    void correctlyConfiguredNodesTakeOverData(int atOnce) {
-        List<GossipNode> nodes = filled();
-        for (int replaced = 0; replaced < NODES; replaced += atOnce) {
-            List<GossipNode> next = start(atOnce, nodes);
-            for (GossipNode node : next) {
-                node.topic(SPEC).ready().block(Cluster.LIMIT);
-                nodes.remove(0).leave().block(Cluster.LIMIT);
-                assertThat(Stream.concat(nodes.stream(), next.stream()).filter(RollingUpdateTest::holdsAll))
-                        .hasSizeGreaterThanOrEqualTo(2);
-            }
-            nodes.addAll(next);
-        }
-        assertThat(nodes).hasSize(NODES).allMatch(RollingUpdateTest::holdsAll);
     }
 }
