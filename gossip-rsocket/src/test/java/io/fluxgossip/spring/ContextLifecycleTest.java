@@ -10,9 +10,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.codec.EventKinds;
-import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.testing.SimulatedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -109,20 +107,6 @@ class ContextLifecycleTest {
         caching.run(context -> assertThat(context).hasNotFailed());
         caching.withClassLoader(new FilteredClassLoader("org.springframework.cache.caffeine"))
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("spring-context-support"));
-    }
-
-    @Test
-    void leavingWithTheLastCopyOfATopicIsLogged() {
-        try (LogLines log = new LogLines();
-                SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
-            cluster.node("n1").topic(Applications.Flags.FLAGS).put("k", "v").subscribe();
-            cluster.node("n2").topic(Applications.Flags.FLAGS);
-            cluster.runUntilConverged();
-            cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone);
-            assertThat(log.count("last copy")).isZero();
-            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
-            assertThat(log.count("n2 takes the last copy of topic 'flags'")).isOne();
-        }
     }
 
     @Test

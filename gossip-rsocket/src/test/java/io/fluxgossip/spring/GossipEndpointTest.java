@@ -13,7 +13,6 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
-import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
@@ -35,10 +34,11 @@ class GossipEndpointTest {
 
     @Test
     void endpointShowsMembersAndTopicsWithAgreement() {
-        exposed().run(context -> {
+        exposed().withPropertyValues("fluxgossip.zone=east").run(context -> {
             GossipNode node = context.getBean(GossipNode.class);
             GossipNode peer = RSocketGossip.cluster("shop")
                     .name("shop-2")
+                    .zone("west")
                     .seeds(Seeds.fixed(node.address()))
                     .startNow(Applications.LIMIT);
             peer.topic(Applications.Flags.FLAGS);
@@ -48,26 +48,9 @@ class GossipEndpointTest {
                     .startsWith("{\"node\":\"shop-1\"")
                     .contains("\"members\":[{\"name\":\"shop-2\"", "\"flags\":{\"mode\":\"sync\",\"keys\":0")
                     .contains("\"agreement\":{\"members\":2,\"holding\":2,\"behind\":\"PT0S\",\"complete\":true}");
+            assertThat(shown).containsSubsequence("\"zone\":\"east\"", "\"members\"", "\"zone\":\"west\"");
+            assertThat(peer.currentMembers().get(0).zone()).contains("east");
             peer.dispose();
-        });
-    }
-
-    @Test
-    @Tag("slow")
-    void endpointShowsTheZonesOfThisNodeAndOfTheMembers() {
-        exposed().withPropertyValues("fluxgossip.zone=east").run(context -> {
-            GossipNode node = context.getBean(GossipNode.class);
-            try (GossipNode peer = RSocketGossip.cluster("shop")
-                    .zone("west")
-                    .seeds(Seeds.fixed(node.address()))
-                    .startNow(Applications.LIMIT)) {
-                Applications.awaitMet(node, peer);
-
-                String shown = shown(context.getSourceApplicationContext(), "");
-
-                assertThat(shown).containsSubsequence("\"zone\":\"east\"", "\"members\"", "\"zone\":\"west\"");
-                assertThat(peer.currentMembers().get(0).zone()).contains("east");
-            }
         });
     }
 
@@ -190,17 +173,11 @@ class GossipEndpointTest {
                     .withBean("stockTopic", Topic.class, () -> topic)
                     .withPropertyValues("management.endpoints.web.exposure.include=gossip")
                     .run(context -> {
-                        Function<String, Mono<String>> read =
-                                path -> Applications.client(context.getSourceApplicationContext())
-                                        .get()
-                                        .uri("/actuator/gossip" + path)
-                                        .responseContent()
-                                        .aggregate()
-                                        .asString();
-                        assertThat(read.apply("/stock/tea").block(Applications.LIMIT))
+                        ApplicationContext application = context.getSourceApplicationContext();
+                        assertThat(shown(application, "/stock/tea"))
                                 .contains("\"present\":true", "cannot be decoded")
                                 .doesNotContain("plenty");
-                        assertThat(read.apply("").block(Applications.LIMIT))
+                        assertThat(shown(application, ""))
                                 .contains("\"state\":\"UP\"", "1 of 1 sampled values are unreadable");
                     });
         }

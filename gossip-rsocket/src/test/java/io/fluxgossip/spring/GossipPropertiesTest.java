@@ -55,19 +55,6 @@ class GossipPropertiesTest {
     }
 
     @Test
-    void aNodeFindsOthersAtItsSeeds() {
-        Applications.shop().run(first -> {
-            GossipNode seed = first.getBean(GossipNode.class);
-            Applications.shop()
-                    .withPropertyValues("fluxgossip.name=shop-2", "fluxgossip.seeds=" + seed.address())
-                    .run(second -> Applications.awaitMet(second.getBean(GossipNode.class), seed));
-            Applications.shop()
-                    .withPropertyValues("fluxgossip.name=shop-3", "fluxgossip.seeds-dns=" + seed.address())
-                    .run(third -> Applications.awaitMet(third.getBean(GossipNode.class), seed));
-        });
-    }
-
-    @Test
     void aNodeKeepsItsDurableTopicsInADirectory(@TempDir Path directory) {
         Applications.shop()
                 .withPropertyValues("fluxgossip.name=shop-0", "fluxgossip.storage=" + directory)

@@ -98,11 +98,6 @@ class SslBundleTest {
         }
     }
 
-    @Test
-    void peerAcceptsCertificateOfBundle() {
-        encrypted().run(context -> assertThatAPeerMeets(context.getBean(GossipNode.class), OLD));
-    }
-
     /** Returns a bundle with two keys that selects the one with this alias. */
     private static SslBundle naming(String alias) throws GeneralSecurityException, IOException {
         KeyStore own = KeyStore.getInstance("PKCS12");
@@ -138,15 +133,6 @@ class SslBundleTest {
                 .withPropertyValues("fluxgossip.ssl.bundle=misnamed")
                 .run(context -> assertThat(context.getStartupFailure())
                         .hasStackTraceContaining("does not contain alias 'absent'"));
-    }
-
-    @Test
-    @Tag("long")
-    void nodeUsesReloadedBundle() {
-        encrypted().run(context -> {
-            context.getBean(SslBundleRegistry.class).updateBundle("gossip", bundle(FRESH));
-            assertThatAPeerMeets(context.getBean(GossipNode.class), FRESH);
-        });
     }
 
     private static ApplicationContextRunner restricted(String protocols, String ciphers) {

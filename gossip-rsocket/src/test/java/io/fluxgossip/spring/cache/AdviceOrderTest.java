@@ -75,6 +75,16 @@ class AdviceOrderTest {
             return Flux.just(item);
         }
 
+        @Transactional("reactive")
+        @CacheEvict(cacheNames = "prices", allEntries = true)
+        public Flux<String> evictAll(String item) {
+            return Flux.just(item);
+        }
+
+        @Transactional("blocking")
+        @CacheEvict("prices")
+        public void evictBlocking(String item) {}
+
         @CacheEvict("prices")
         public Publisher<String> evictInOuter(String item) {
             return Mono.just(item);
@@ -136,6 +146,8 @@ class AdviceOrderTest {
     static Stream<Arguments> calls() {
         return Stream.of(
                         call("evict", prices -> prices.evict("tea").block()),
+                        call("evict all", prices -> prices.evictAll("tea").blockLast()),
+                        call("evict, blocking", prices -> prices.evictBlocking("tea")),
                         call("evict early", prices -> prices.evictEarly("tea").blockLast()),
                         call("evict early, blocking", prices -> prices.evictEarlyBlocking("tea")),
                         call("update", prices -> prices.update("tea").block()),
@@ -181,20 +193,6 @@ class AdviceOrderTest {
                     assertThat(there.get("cups", String.class)).isEqualTo("kept");
                     assertThat(there.get("tea", String.class)).isEqualTo(evictsOnPut ? null : "old row");
                 });
-    }
-
-    @Test
-    void anUpdateIsNotKeptIfAnotherInstanceHasChangedTheRowMeanwhile() {
-        application(CacheFirst.class).run(context -> {
-            context.getBean(Prices.class).updateDuring("tea", () -> {
-                there.evict("tea");
-                cluster.runUntilConverged();
-            });
-
-            Cache here =
-                    Objects.requireNonNull(context.getBean(CacheManager.class).getCache("prices"));
-            assertThat(here.get("tea")).isNull();
-        });
     }
 
     @Test
@@ -255,17 +253,22 @@ class AdviceOrderTest {
 
     private record Item(String name) {}
 
-    @Test
-    void firstUpdateWithAClassOfKeysNoticesAnEviction() {
+    static Stream<Object> keys() {
+        return Stream.of("tea", new Item("tea"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("keys")
+    void firstUpdateWithAClassOfKeysNoticesAnEviction(Object key) {
         application(CacheFirst.class).run(context -> {
             Prices prices = context.getBean(Prices.class);
 
-            prices.updateDuring(new Item("tea"), () -> {
-                there.evict(new Item("tea"));
+            prices.updateDuring(key, () -> {
+                there.evict(key);
                 cluster.runUntilConverged();
             });
 
-            assertThat(prices.read(new Item("tea"))).isEqualTo("loaded");
+            assertThat(prices.read(key)).isEqualTo("loaded");
         });
     }
 

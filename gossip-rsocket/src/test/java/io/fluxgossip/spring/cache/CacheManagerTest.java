@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,8 +50,11 @@ class CacheManagerTest {
 
     private static final List<Object> KEYS = List.of("tea\ncup", 5, 5L, new UUID(1, 2));
 
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+
     /** The cache of each instance. */
-    private static List<Cache> prices(SimulatedCluster cluster) {
+    private List<Cache> prices() {
         return cluster.nodes().stream().map(CacheManagerTest::prices).toList();
     }
 
@@ -60,36 +64,34 @@ class CacheManagerTest {
 
     @Test
     void evictionOnOneInstanceReachesOtherInstance() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            List<Cache> prices = prices(cluster);
-            Cache here = prices.get(0);
-            Cache there = prices.get(1);
-            for (Object key : KEYS) {
-                prices.forEach(cache -> cache.put(key, "v"));
-                there.put("other", "v");
-                cluster.runUntilConverged();
-                assertThat(there.get(key))
-                        .as("what is put somewhere else is no news")
-                        .isNotNull();
-                here.evict(key);
-                cluster.runUntilConverged();
-                assertThat(there.get(key)).isNull();
-                assertThat(there.get("other")).isNotNull();
-            }
-            here.evict(new SimpleKey("a", new Object()));
+        List<Cache> prices = prices();
+        Cache here = prices.get(0);
+        Cache there = prices.get(1);
+        for (Object key : KEYS) {
+            prices.forEach(cache -> cache.put(key, "v"));
+            there.put("other", "v");
             cluster.runUntilConverged();
-            assertThat(there.get("other"))
-                    .as("a key with an unknown part clears the cache")
-                    .isNull();
-            there.put("k", "v");
-            here.evict("half of an emoji: \ud83d");
+            assertThat(there.get(key))
+                    .as("what is put somewhere else is no news")
+                    .isNotNull();
+            here.evict(key);
             cluster.runUntilConverged();
-            assertThat(there.get("k")).as("and so does text without UTF-8").isNull();
-            there.put("k", "v");
-            here.clear();
-            cluster.runUntilConverged();
-            assertThat(there.get("k")).isNull();
+            assertThat(there.get(key)).isNull();
+            assertThat(there.get("other")).isNotNull();
         }
+        here.evict(new SimpleKey("a", new Object()));
+        cluster.runUntilConverged();
+        assertThat(there.get("other"))
+                .as("a key with an unknown part clears the cache")
+                .isNull();
+        there.put("k", "v");
+        here.evict("half of an emoji: \ud83d");
+        cluster.runUntilConverged();
+        assertThat(there.get("k")).as("and so does text without UTF-8").isNull();
+        there.put("k", "v");
+        here.clear();
+        cluster.runUntilConverged();
+        assertThat(there.get("k")).isNull();
     }
 
     private record Item(
@@ -110,17 +112,15 @@ class CacheManagerTest {
                 DayOfWeek.MONDAY,
                 true,
                 new BigDecimal("1.50"));
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            List<Cache> prices = prices(cluster);
-            keys.forEach(key -> prices.get(1).put(key, "v"));
-            prices.get(0).evict(Month.MAY);
-            for (int i = 0; i < keys.size(); i++) {
-                prices.get(0).evict(keys.get(i));
-                cluster.runUntilConverged();
-                assertThat(keys)
-                        .filteredOn(key -> prices.get(1).get(key) != null)
-                        .isEqualTo(keys.subList(i + 1, keys.size()));
-            }
+        List<Cache> prices = prices();
+        keys.forEach(key -> prices.get(1).put(key, "v"));
+        prices.get(0).evict(Month.MAY);
+        for (int i = 0; i < keys.size(); i++) {
+            prices.get(0).evict(keys.get(i));
+            cluster.runUntilConverged();
+            assertThat(keys)
+                    .filteredOn(key -> prices.get(1).get(key) != null)
+                    .isEqualTo(keys.subList(i + 1, keys.size()));
         }
     }
 
@@ -155,75 +155,68 @@ class CacheManagerTest {
     @ParameterizedTest
     @CsvSource({"'', true", "prices, true", "'', false", "prices, false"})
     void endpointClearsACacheThatOnlyOthersHaveUsed(String cacheNames, boolean clearsAll) {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            CacheManager there = new GossipCacheManager(new CaffeineCacheManager(), cluster.node("n2"));
-            Cache prices = Objects.requireNonNull(there.getCache("prices"));
-            Cache rights = Objects.requireNonNull(there.getCache("rights"));
-            prices.put("tea", "v");
-            rights.put("ann", "v");
-            Applications.bare()
-                    .withConfiguration(AutoConfigurations.of(
-                            GossipCacheAutoConfiguration.class, CachesEndpointAutoConfiguration.class))
-                    .withPropertyValues(
-                            "fluxgossip.caches=true",
-                            "spring.cache.cache-names=" + cacheNames,
-                            "management.endpoints.web.exposure.include=caches")
-                    .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
-                    .run(context -> {
-                        CachesEndpoint endpoint = context.getBean(CachesEndpoint.class);
-                        if (clearsAll) {
-                            endpoint.clearCaches();
-                        } else {
-                            assertThat(endpoint.clearCache("prices", null)).isTrue();
-                        }
-                        cluster.runUntilConverged();
-                        assertThat(prices.get("tea")).isNull();
-                        assertThat(rights.get("ann") == null).isEqualTo(clearsAll);
-                    });
-        }
+        CacheManager there = new GossipCacheManager(new CaffeineCacheManager(), cluster.node("n2"));
+        Cache prices = Objects.requireNonNull(there.getCache("prices"));
+        Cache rights = Objects.requireNonNull(there.getCache("rights"));
+        prices.put("tea", "v");
+        rights.put("ann", "v");
+        Applications.bare()
+                .withConfiguration(AutoConfigurations.of(
+                        GossipCacheAutoConfiguration.class, CachesEndpointAutoConfiguration.class))
+                .withPropertyValues(
+                        "fluxgossip.caches=true",
+                        "spring.cache.cache-names=" + cacheNames,
+                        "management.endpoints.web.exposure.include=caches")
+                .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
+                .run(context -> {
+                    CachesEndpoint endpoint = context.getBean(CachesEndpoint.class);
+                    if (clearsAll) {
+                        endpoint.clearCaches();
+                    } else {
+                        assertThat(endpoint.clearCache("prices", null)).isTrue();
+                    }
+                    cluster.runUntilConverged();
+                    assertThat(prices.get("tea")).isNull();
+                    assertThat(rights.get("ann") == null).isEqualTo(clearsAll);
+                });
     }
 
     @Test
     @Tag("slow")
     void deleteRequestToTheActuatorClearsACacheThatOnlyOthersHaveUsed() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            Cache there = prices(cluster.node("n2"));
-            Applications.web()
-                    .withPropertyValues("fluxgossip.caches=true", "management.endpoints.web.exposure.include=caches")
-                    .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
-                    .run(context -> {
-                        for (String path : List.of("/actuator/caches", "/actuator/caches/prices")) {
-                            there.put("tea", "v");
-                            Integer status = Applications.client(context.getSourceApplicationContext())
-                                    .delete()
-                                    .uri(path)
-                                    .response()
-                                    .map(response -> response.status().code())
-                                    .block(Applications.LIMIT);
-                            cluster.runUntilConverged();
+        Cache there = prices(cluster.node("n2"));
+        Applications.web()
+                .withPropertyValues("fluxgossip.caches=true", "management.endpoints.web.exposure.include=caches")
+                .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
+                .run(context -> {
+                    for (String path : List.of("/actuator/caches", "/actuator/caches/prices")) {
+                        there.put("tea", "v");
+                        Integer status = Applications.client(context.getSourceApplicationContext())
+                                .delete()
+                                .uri(path)
+                                .response()
+                                .map(response -> response.status().code())
+                                .block(Applications.LIMIT);
+                        cluster.runUntilConverged();
 
-                            assertThat(status).isEqualTo(204);
-                            assertThat(there.get("tea")).isNull();
-                        }
-                    });
-        }
+                        assertThat(status).isEqualTo(204);
+                        assertThat(there.get("tea")).isNull();
+                    }
+                });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void wrappedManagerStartsOnlyIfItContainsAGossipCacheManager(boolean isGossip) {
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            GossipNode node = cluster.node("n1");
-            Supplier<CacheManager> wrapped = () -> new TransactionAwareCacheManagerProxy(
-                    isGossip ? new GossipCacheManager(new CaffeineCacheManager(), node) : new CaffeineCacheManager());
-            Applications.bare()
-                    .withConfiguration(AutoConfigurations.of(GossipCacheAutoConfiguration.class))
-                    .withPropertyValues("fluxgossip.caches=true")
-                    .withBean(GossipNode.class, () -> node, bean -> bean.setDestroyMethodName(""))
-                    .withBean(CacheManager.class, wrapped, bean -> bean.setLazyInit(true))
-                    .run(context ->
-                            assertThat(context.getStartupFailure() == null).isEqualTo(isGossip));
-        }
+        GossipNode node = cluster.node("n1");
+        Supplier<CacheManager> wrapped = () -> new TransactionAwareCacheManagerProxy(
+                isGossip ? new GossipCacheManager(new CaffeineCacheManager(), node) : new CaffeineCacheManager());
+        Applications.bare()
+                .withConfiguration(AutoConfigurations.of(GossipCacheAutoConfiguration.class))
+                .withPropertyValues("fluxgossip.caches=true")
+                .withBean(GossipNode.class, () -> node, bean -> bean.setDestroyMethodName(""))
+                .withBean(CacheManager.class, wrapped, bean -> bean.setLazyInit(true))
+                .run(context -> assertThat(context.getStartupFailure() == null).isEqualTo(isGossip));
     }
 
     @Test
@@ -283,87 +276,77 @@ class CacheManagerTest {
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, false"})
     void clearingReachesALoadThatIsRunning(boolean isAsync, boolean isReactive) {
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            CaffeineCacheManager local = new CaffeineCacheManager();
-            local.setAsyncCacheMode(isAsync);
-            local.setCacheSpecification("expireAfterWrite=10m");
-            Cache cache = Objects.requireNonNull(new GossipCacheManager(local, cluster.node("n1")).getCache("prices"));
-            Supplier<String> load = () -> {
-                cache.clear();
-                return "old";
-            };
+        CaffeineCacheManager local = new CaffeineCacheManager();
+        local.setAsyncCacheMode(isAsync);
+        local.setCacheSpecification("expireAfterWrite=10m");
+        Cache cache = Objects.requireNonNull(new GossipCacheManager(local, cluster.node("n1")).getCache("prices"));
+        Supplier<String> load = () -> {
+            cache.clear();
+            return "old";
+        };
 
-            String loaded = isReactive
-                    ? cache.retrieve("tea", () -> CompletableFuture.completedFuture(load.get()))
-                            .join()
-                    : cache.get("tea", load::get);
+        String loaded = isReactive
+                ? cache.retrieve("tea", () -> CompletableFuture.completedFuture(load.get()))
+                        .join()
+                : cache.get("tea", load::get);
 
-            assertThat(loaded).isEqualTo("old");
-            assertThat(cache.get("tea")).isNull();
-        }
+        assertThat(loaded).isEqualTo("old");
+        assertThat(cache.get("tea")).isNull();
     }
 
     @Test
     void reactiveLoadThatThrowsLeavesItsKeyUsable() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            Cache cache = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of()).getCache("prices"));
+        Cache cache = Objects.requireNonNull(GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of())
+                .getCache("prices"));
 
-            assertThatThrownBy(() -> cache.retrieve("tea", () -> {
-                                throw new IllegalArgumentException();
-                            })
-                            .join())
-                    .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> cache.retrieve("tea", () -> {
+                            throw new IllegalArgumentException();
+                        })
+                        .join())
+                .isInstanceOf(IllegalArgumentException.class);
 
-            assertThat(cache.retrieve("tea", () -> CompletableFuture.completedFuture("new")))
-                    .isCompletedWithValue("new");
-        }
+        assertThat(cache.retrieve("tea", () -> CompletableFuture.completedFuture("new")))
+                .isCompletedWithValue("new");
     }
 
     @Test
     void reactiveLoadThatReadsItsOwnKeyFails() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            Cache cache = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of()).getCache("prices"));
+        Cache cache = Objects.requireNonNull(GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of())
+                .getCache("prices"));
 
-            assertThatThrownBy(() -> cache.retrieve("tea", () -> cache.retrieve("tea", CompletableFuture::new))
-                            .getNow(null))
-                    .hasMessageContaining("reads its own key");
-        }
+        assertThatThrownBy(() -> cache.retrieve("tea", () -> cache.retrieve("tea", CompletableFuture::new))
+                        .getNow(null))
+                .hasMessageContaining("reads its own key");
     }
 
     @Test
     void hitDoesNotEncodeItsKey() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            Cache cache = Objects.requireNonNull(
-                    GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of()).getCache("prices"));
-            SimpleKey key = new SimpleKey("tea".repeat(1_000), 1);
+        Cache cache = Objects.requireNonNull(GossipCacheManager.overCaffeine(cluster.node("n1"), "", List.of())
+                .getCache("prices"));
+        SimpleKey key = new SimpleKey("tea".repeat(1_000), 1);
 
-            assertThat(Allocations.perRun(() -> cache.get(key, () -> "v"))).isLessThan(200);
-            assertThat(Allocations.perRun(
-                            () -> cache.retrieve(key, CompletableFuture::new).join()))
-                    .isLessThan(200);
-        }
+        assertThat(Allocations.perRun(() -> cache.get(key, () -> "v"))).isLessThan(200);
+        assertThat(Allocations.perRun(
+                        () -> cache.retrieve(key, CompletableFuture::new).join()))
+                .isLessThan(200);
     }
 
     @Test
     @Tag("slow")
     void evictionArrivesAfterImportsOnBusyNodes() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            List<Cache> prices = prices(cluster);
-            prices.get(1).put("tea", "old");
-            prices.get(1).put("milk", "current");
-            for (int i = 0; i < 2; i++) {
-                IntStream keys = IntStream.range(0, 60_000);
-                Cache cache = prices.get(i);
-                BusyLoop.runWithin(cluster.nodes().get(i), () -> keys.forEach(cache::evict));
-            }
-
-            prices.get(0).evict("tea");
-            cluster.advance(Duration.ofSeconds(1));
-
-            assertThat(prices.get(1).get("tea")).isNull();
-            assertThat(prices.get(1).get("milk")).isNotNull();
+        List<Cache> prices = prices();
+        prices.get(1).put("tea", "old");
+        prices.get(1).put("milk", "current");
+        for (int i = 0; i < 2; i++) {
+            IntStream keys = IntStream.range(0, 60_000);
+            Cache cache = prices.get(i);
+            BusyLoop.runWithin(cluster.nodes().get(i), () -> keys.forEach(cache::evict));
         }
+
+        prices.get(0).evict("tea");
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(prices.get(1).get("tea")).isNull();
+        assertThat(prices.get(1).get("milk")).isNotNull();
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
@@ -73,59 +74,54 @@ public class ReactiveCachesTest {
         }
     }
 
+    private final ApplicationContextRunner shop = Applications.autoConfigured()
+            .withUserConfiguration(Shop.class)
+            .withPropertyValues("fluxgossip.caches=true");
+
     @Test
     void reactiveMethodsAreCachedToo() {
-        Applications.autoConfigured()
-                .withUserConfiguration(Shop.class)
-                .withPropertyValues("fluxgossip.caches=true")
-                .run(context -> {
-                    Prices prices = context.getBean(Prices.class);
-                    assertThat(prices.now("tea")).isEqualTo(prices.now("tea"));
-                    assertThat(prices.later("tea").block(Applications.LIMIT))
-                            .isEqualTo(prices.later("tea").block(Applications.LIMIT));
-                    assertThat(prices.thread("tea"))
-                            .as("the caller loads")
-                            .isEqualTo(Thread.currentThread().getName());
-                });
+        shop.run(context -> {
+            Prices prices = context.getBean(Prices.class);
+            assertThat(prices.now("tea")).isEqualTo(prices.now("tea"));
+            assertThat(prices.later("tea").block(Applications.LIMIT))
+                    .isEqualTo(prices.later("tea").block(Applications.LIMIT));
+            assertThat(prices.thread("tea"))
+                    .as("the caller loads")
+                    .isEqualTo(Thread.currentThread().getName());
+        });
     }
 
     @Test
     void putIsKeptAfterTheCallersOwnEvictionButNotAfterALaterOne() {
-        Applications.autoConfigured()
-                .withUserConfiguration(Shop.class)
-                .withPropertyValues("fluxgossip.caches=true")
-                .run(context -> {
-                    Prices prices = context.getBean(Prices.class);
-                    prices.clear().then(prices.save("tea")).block(Applications.LIMIT);
-                    assertThat(prices.later("tea").block(Applications.LIMIT)).isEqualTo(-1);
-                    prices.replaceAll("tea");
-                    assertThat(prices.now("tea")).isEqualTo(-1);
+        shop.run(context -> {
+            Prices prices = context.getBean(Prices.class);
+            prices.clear().then(prices.save("tea")).block(Applications.LIMIT);
+            assertThat(prices.later("tea").block(Applications.LIMIT)).isEqualTo(-1);
+            prices.replaceAll("tea");
+            assertThat(prices.now("tea")).isEqualTo(-1);
 
-                    Mono<Integer> computedBefore = prices.save("rum");
-                    prices.clear().then(computedBefore).block(Applications.LIMIT);
-                    assertThat(prices.later("rum").block(Applications.LIMIT)).isPositive();
-                });
+            Mono<Integer> computedBefore = prices.save("rum");
+            prices.clear().then(computedBefore).block(Applications.LIMIT);
+            assertThat(prices.later("rum").block(Applications.LIMIT)).isPositive();
+        });
     }
 
     @Test
     void callerThatWaitsForAnInterruptedLoadLoadsItself() {
-        Applications.autoConfigured()
-                .withUserConfiguration(Shop.class)
-                .withPropertyValues("fluxgossip.caches=true")
-                .run(context -> {
-                    Cache cache = Objects.requireNonNull(
-                            context.getBean(CacheManager.class).getCache("once"));
-                    FutureTask<@Nullable String> waiting = new FutureTask<>(() -> cache.get("tea", () -> "2.50"));
-                    Thread waiter = new Thread(waiting);
+        shop.run(context -> {
+            Cache cache =
+                    Objects.requireNonNull(context.getBean(CacheManager.class).getCache("once"));
+            FutureTask<@Nullable String> waiting = new FutureTask<>(() -> cache.get("tea", () -> "2.50"));
+            Thread waiter = new Thread(waiting);
 
-                    assertThatThrownBy(() -> cache.get("tea", () -> {
-                                waiter.start();
-                                Await.until("the second caller waits", () -> waiter.getState() == Thread.State.WAITING);
-                                throw new InterruptedException();
-                            }))
-                            .hasCauseInstanceOf(InterruptedException.class);
+            assertThatThrownBy(() -> cache.get("tea", () -> {
+                        waiter.start();
+                        Await.until("the second caller waits", () -> waiter.getState() == Thread.State.WAITING);
+                        throw new InterruptedException();
+                    }))
+                    .hasCauseInstanceOf(InterruptedException.class);
 
-                    assertThat(waiting).succeedsWithin(Applications.LIMIT).isEqualTo("2.50");
-                });
+            assertThat(waiting).succeedsWithin(Applications.LIMIT).isEqualTo("2.50");
+        });
     }
 }

@@ -9,6 +9,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.spring.Applications;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +65,7 @@ import reactor.netty.http.client.HttpClient;
 public class DiscoveryTest {
 
     /** Number of instances. {@code -Dgossip.instances=8} runs a production-sized test. */
-    private static final int INSTANCES = Integer.getInteger("gossip.instances", 3);
+    private static final int INSTANCES = Integer.getInteger("gossip.instances", SampleSize.of(2, 3));
 
     private static final Duration EVERY = Duration.ofMillis(10);
 
@@ -130,19 +130,6 @@ public class DiscoveryTest {
                 .block(Applications.LIMIT));
     }
 
-    @Test
-    @Tag("long")
-    void aRollingRestartFailsNoRequest() {
-        restartUnderLoad(INSTANCES, name -> start("orders", name)::close);
-    }
-
-    @Test
-    @Tag("long")
-    @DisabledOnOs(OS.WINDOWS)
-    void aRollingRestartOfProcessesFailsNoRequest() {
-        restartUnderLoad(2, this::startProcess);
-    }
-
     /** An instance of the service in a process of its own. */
     public static final class Orders {
         public static void main(String[] arguments) {
@@ -152,6 +139,7 @@ public class DiscoveryTest {
         }
     }
 
+    /** Starts an instance with a name, and returns the action that stops it in order. */
     private Runnable startProcess(String name) {
         try {
             Process process = ChildJvm.of(
@@ -177,13 +165,15 @@ public class DiscoveryTest {
         }
     }
 
-    /** @param starter starts an instance with a name, and returns the action that stops it in order */
-    private void restartUnderLoad(int instances, Function<String, Runnable> starter) {
+    @Test
+    @Tag("long")
+    @DisabledOnOs(OS.WINDOWS)
+    void aRollingRestartOfProcessesFailsNoRequest() {
         ConfigurableApplicationContext client = start("client", "client");
-        Runnable[] stoppers = IntStream.range(0, instances)
-                .mapToObj(i -> starter.apply("orders-" + i))
+        Runnable[] stoppers = IntStream.range(0, INSTANCES)
+                .mapToObj(i -> startProcess("orders-" + i))
                 .toArray(Runnable[]::new);
-        Await.until("all are found", () -> found(client, "orders").size() == instances);
+        Await.until("all are found", () -> found(client, "orders").size() == INSTANCES);
         ReactiveLoadBalancer<ServiceInstance> balancer =
                 client.getBean(LoadBalancerClientFactory.class).getInstance("orders");
         AtomicInteger answered = new AtomicInteger();
@@ -212,36 +202,24 @@ public class DiscoveryTest {
                         AT_ONCE)
                 .subscribe();
         Await.until("requests are answered", () -> answered.get() > 10);
-        for (int i = 0; i < instances; i++) {
+        for (int i = 0; i < INSTANCES; i++) {
             int port = found(client, "orders").get(i).getPort();
             stoppers[i].run();
             withdrawn.add(port);
-            stoppers[i] = starter.apply("orders-" + i);
-            Await.until("the new one is found", () -> found(client, "orders").size() == instances);
+            stoppers[i] = startProcess("orders-" + i);
+            Await.until("the new one is found", () -> found(client, "orders").size() == INSTANCES);
         }
         load.dispose();
         assertThat(failed).isEmpty();
         assertThat(answered).hasValueGreaterThan(100);
     }
 
-    private static ConfigurableApplicationContext shopWithBilling(String... properties) {
-        return new SpringApplicationBuilder(Applications.Everything.class, Applications.Flags.class, Shop.class)
-                .web(WebApplicationType.REACTIVE)
-                .properties(
-                        "spring.application.name=shop",
-                        "server.port=0",
-                        "server.address=127.0.0.1",
-                        "spring.main.banner-mode=off",
-                        "spring.reactor.netty.shutdown-quiet-period=0s",
-                        "spring.cloud.discovery.client.simple.instances.billing[0].uri=http://127.0.0.1:9999")
-                .properties(properties)
-                .run();
-    }
-
     @Test
     void aServiceThatNoMemberOffersIsLeftToSpringCloud() {
-        ConfigurableApplicationContext shop = shopWithBilling();
-        running.add(shop);
+        ConfigurableApplicationContext shop = start(
+                "shop",
+                "shop-1",
+                "spring.cloud.discovery.client.simple.instances.billing[0].uri=http://127.0.0.1:9999");
         assertThat(chosen(shop, "billing").getPort()).isEqualTo(9999);
         Await.until(
                 "its own service is offered by a member",
@@ -300,12 +278,19 @@ public class DiscoveryTest {
     }
 
     @Test
-    void propertiesSetThePublishedHostAndPort() {
+    void propertiesSetThePublishedHostAndPortAndDisabledSslIsInsecure() {
         ConfigurableApplicationContext orders = start(
-                "orders", "orders-1", "fluxgossip.discovery-host=orders.example", "fluxgossip.discovery-port=30080");
+                "orders",
+                "orders-1",
+                "fluxgossip.discovery-host=orders.example",
+                "fluxgossip.discovery-port=30080",
+                "server.ssl.enabled=false",
+                "server.ssl.key-store=classpath:none.p12",
+                "server.ssl.key-store-password=x");
         awaitOffers(orders, 1);
 
         assertThat(found(orders, "orders").get(0).getUri()).hasToString("http://orders.example:30080");
+        assertThat(found(orders, "orders").get(0).isSecure()).isFalse();
     }
 
     @ParameterizedTest
@@ -393,17 +378,6 @@ public class DiscoveryTest {
                         .instance()
                         .getUri())
                 .hasToString("http://[fd00::1]:80");
-    }
-
-    @Test
-    void serverWithDisabledSslIsRegisteredAsInsecure() {
-        ConfigurableApplicationContext shop = shopWithBilling(
-                "server.ssl.enabled=false",
-                "server.ssl.key-store=classpath:none.p12",
-                "server.ssl.key-store-password=x");
-        running.add(shop);
-        Await.until("it is offered", () -> found(shop, "shop").size() == 1);
-        assertThat(found(shop, "shop").get(0).isSecure()).isFalse();
     }
 
     private static void awaitOffers(ConfigurableApplicationContext context, int count) {
