@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A node of this build and one of the release repair a large topic, with more differences than one walk finds. */
@@ -26,19 +27,12 @@ class MixedRepairTest {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final VirtualWire wire = new VirtualWire(time, new SplittableRandom(1));
 
-    @Test
-    void thisBuildGetsWhatItLacksFromRelease() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eachVersionGetsWhatItLacksFromTheOther(boolean isReleaseTheHolder) throws IOException {
         try (VersionLoader today = VersionLoader.ofThisBuild();
                 VersionLoader old = VersionLoader.ofRelease()) {
-            expectRepair(old, today, today);
-        }
-    }
-
-    @Test
-    void releaseGetsWhatItLacksFromThisBuild() throws IOException {
-        try (VersionLoader today = VersionLoader.ofThisBuild();
-                VersionLoader old = VersionLoader.ofRelease()) {
-            expectRepair(today, old, today);
+            expectRepair(isReleaseTheHolder ? old : today, isReleaseTheHolder ? today : old, today);
         }
     }
 

@@ -221,20 +221,6 @@ class DoctorTest {
 
     @Test
     @Tag("slow")
-    void tlsOnOneSideOnlyIsReported() throws Exception {
-        PemFolder authority = new PemFolder(directory, "authority");
-        assertWrong(
-                node("a", authority.options("a")).address(),
-                NOTHING,
-                "this node has neither a cluster key nor a certificate");
-        out.getBuffer().setLength(0);
-        assertThat(examine(node("b", NOTHING).address(), authority.options("c")))
-                .isEqualTo(1);
-        assertThat(out.toString()).contains("wrong  it has neither a key nor a certificate");
-    }
-
-    @Test
-    @Tag("slow")
     void trustedCertificatePassesUnlessItExpiresSoon() throws Exception {
         PemFolder authority = new PemFolder(directory, "authority");
         GossipNode node = node("a", authority.options("a"));

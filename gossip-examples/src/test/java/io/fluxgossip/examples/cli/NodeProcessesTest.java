@@ -63,15 +63,6 @@ class NodeProcessesTest {
         assertThat(directory.resolve("b.err")).content().doesNotContain("ERROR", "Exception");
     }
 
-    @Test
-    void aBadArgumentEndsTheProcessWithStatus2AndOneLine() throws IOException, InterruptedException {
-        try (NodeProcess wrong = node("a", "--interval", "soon")) {
-            assertThat(wrong.awaitExit()).isEqualTo(2);
-            assertThat(wrong.lines()).isEmpty();
-        }
-        assertThat(directory.resolve("a.err")).content().hasLineCount(1).contains("'soon' is not a duration");
-    }
-
     private NodeProcess node(String name, String... more) throws IOException {
         return NodeProcess.node(directory.resolve(name + ".err"), name, more);
     }

@@ -60,46 +60,18 @@ class ProcessFailuresTest {
     }
 
     @Test
-    void pausedNodeLosesNoWriteAndReportsNoFailure() throws IOException, InterruptedException {
+    void leaveAfterAPauseAndRestartsIsReportedAndLosesNoWrite() throws IOException, InterruptedException {
         pauseCDuringAWrite();
-
         c.await(change("while-c-stands-still"));
         awaitAlive(a, "b", "c");
         awaitAlive(c, "a", "b");
         assertThat(c.lines()).noneMatch(line -> line.contains("\"kind\":\"failed\""));
-    }
 
-    @Test
-    void killedNodeIsReportedAsFailed() throws InterruptedException {
-        b.kill();
-
-        awaitFailureOfB();
-    }
-
-    @Test
-    void nodeRestartedAfterItsFailureRejoinsAndReceivesAllWrites() throws IOException, InterruptedException {
         restartBAfterItsFailureAndAWrite();
-
         b.await(change("of-b"));
         b.await(change("while-b-is-dead"));
         awaitAlive(a, "b", "c");
-    }
 
-    @Test
-    void nodeRestartedAtOnceRejoinsAndReceivesItsEarlierWrite() throws IOException, InterruptedException {
-        b.kill();
-        restartB();
-
-        b.await(change("of-b"));
-    }
-
-    @Test
-    void leaveAfterAPauseAndRestartsIsReportedAndLosesNoWrite() throws IOException, InterruptedException {
-        pauseCDuringAWrite();
-        awaitAlive(a, "b", "c");
-        awaitAlive(c, "a", "b");
-        restartBAfterItsFailureAndAWrite();
-        b.await(change("while-b-is-dead"));
         b.kill();
         restartB();
         b.await(change("of-b"));
