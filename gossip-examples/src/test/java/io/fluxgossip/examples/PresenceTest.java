@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
@@ -50,6 +51,7 @@ class PresenceTest {
     }
 
     @Test
+    @Tag("slow")
     void aUserWhoStaysConnectedIsOnlineWithoutInterruption() {
         first.connected("anna", "n1").subscribe();
         cluster.advance(Duration.ofHours(1));

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -59,6 +60,7 @@ class FileLockTest {
     }
 
     @Test
+    @Tag("slow")
     void noCallByAnyPathReleasesTheLock(@TempDir Path root) throws IOException, InterruptedException {
         Path directory = Files.createDirectory(root.resolve("store"));
         Path file = directory.resolve("web-0.mv");

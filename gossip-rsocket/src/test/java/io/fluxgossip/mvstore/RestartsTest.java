@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -143,6 +144,7 @@ class RestartsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"blue", "green", "red"})
+    @Tag("slow")
     void fileThatIsMarkedAsCopiedYieldsToItsSuccessorAndStays(String name, @TempDir Path scratch) throws IOException {
         addFile("green", "current", scratch);
         addFile("failed-start", null, scratch);
@@ -180,6 +182,7 @@ class RestartsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5_000, 8_192})
+    @Tag("slow")
     void fileWhoseOwnerIsUnreadableIsSetAsideAndKeepsANewNameUnready(int length) throws IOException {
         store("old-host");
         Path file = directory.resolve("old-host.mv");

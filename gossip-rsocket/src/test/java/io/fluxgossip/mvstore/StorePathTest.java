@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -57,6 +58,7 @@ class StorePathTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"file:", "nio:", "~/"})
+    @Tag("slow")
     void dumpsUseTheFileThatH2Uses(String prefix) {
         Path file = named(prefix).resolve("a.mv");
 

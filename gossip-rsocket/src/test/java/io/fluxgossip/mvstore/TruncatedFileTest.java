@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -31,6 +32,7 @@ class TruncatedFileTest {
     }
 
     @Test
+    @Tag("slow")
     void aTruncatedFileIsKeptAndReported(@TempDir Path all) throws IOException {
         try (GossipNode node = start(all)) {
             Flux.range(0, 100)

@@ -120,6 +120,7 @@ class BoundsTest {
 
     /** The peer reads no answers. The node creates answers only as the socket accepts them, so requests queue up. */
     @Test
+    @Tag("slow")
     void tooManyRequestsWithUnreadAnswersCloseConnection() throws IOException {
         assertClosed(Bound.REQUESTS, peer -> {
             peer.greet("x");

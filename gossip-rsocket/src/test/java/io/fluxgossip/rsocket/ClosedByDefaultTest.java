@@ -219,6 +219,7 @@ class ClosedByDefaultTest {
     }
 
     @Test
+    @Tag("slow")
     void handshakesBeyondTheRateAreRefusedBeforeAnyComputation() throws IOException {
         GossipNode node = start(keyed().socket(socket -> socket.bound(Bound.HANDSHAKES_PER_SECOND, 1)));
 

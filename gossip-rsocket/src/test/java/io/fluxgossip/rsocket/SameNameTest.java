@@ -6,6 +6,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.fixtures.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that two nodes with the same name both report the conflict and identify each other. */
@@ -18,6 +19,7 @@ class SameNameTest {
     }
 
     @Test
+    @Tag("slow")
     void nodesWithSameNameAreDegradedAndReportEachOther() {
         try (Cluster cluster = new Cluster()) {
             GossipNode seed = cluster.start("seed");

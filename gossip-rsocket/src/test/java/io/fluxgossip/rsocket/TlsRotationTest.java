@@ -284,6 +284,7 @@ class TlsRotationTest {
 
     @Test
     @SuppressWarnings("deprecation") // Only this handle shows the allocator that a channel really uses.
+    @Tag("slow")
     void bothEndsOfAConnectionReadIntoBuffersOfAtLeast4Kilobytes() {
         List<Member> both = List.of(start("a"), start("b"));
         Cluster.awaitMet(both.get(0).node(), "b");

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callers on virtual threads, as in a web server that starts one for each request. */
@@ -40,6 +41,7 @@ class VirtualThreadsTest {
     }
 
     @Test
+    @Tag("slow")
     void tenThousandCallersBlockAtOnceAndKeepTheOrderOfTheirWrites() throws InterruptedException {
         try (Cluster cluster = new Cluster();
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

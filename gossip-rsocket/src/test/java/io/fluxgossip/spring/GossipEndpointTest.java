@@ -110,6 +110,7 @@ class GossipEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void endpointExplainsKeyAndShowsValueOnlyIfEnabled() {
         exposed().withUserConfiguration(Merging.class).run(context -> {
             ApplicationContext application = context.getSourceApplicationContext();

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.assertj.core.util.Throwables;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,7 @@ class GossipPropertiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ssl.bundel", "ssl-bundle", "socket.conect-timeout", "cache", "tag.zone"})
+    @Tag("slow")
     void anUnknownSettingIsNamedAlsoWithoutANode(String unknown) {
         try (LogLines log = new LogLines()) {
             new ApplicationContextRunner()

@@ -214,6 +214,7 @@ class SslBundleTest {
     @ParameterizedTest
     @CsvSource({"TLSv1.1, ''", "'', TLS_MISSPELT", "TLSv1.3, " + OF_TLS_12, "'', TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
     })
+    @Tag("slow")
     void optionsThatAllowNoConnectionFailTheStartAndAreNotReloaded(String protocols, String ciphers) {
         restricted(protocols, ciphers)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("TLS cannot use"));

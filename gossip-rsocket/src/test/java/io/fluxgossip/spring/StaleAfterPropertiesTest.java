@@ -58,6 +58,7 @@ class StaleAfterPropertiesTest {
 
     @ParameterizedTest
     @CsvSource({"30s, 0, stale-ack", "30s, most, stale-ack", "30s, 99999999999, stale-ack", "0s, 2, stale-after"})
+    @Tag("slow")
     void wrongValueFailsTheStartAndNamesItsProperty(String limit, String ack, String property) {
         Applications.autoConfigured()
                 .withPropertyValues(

@@ -183,6 +183,7 @@ class StartAndEndTest {
     }
 
     @Test
+    @Tag("slow")
     void runnerSeesFlagsAndServicesWithoutATopicBean() {
         peer.topic(GossipFeatureProvider.topic("flags")).put("sale", true).block(Applications.LIMIT);
         peer.topic(TopicSpec.of("services", Codec.utf8(), Codec.utf8()))
@@ -407,6 +408,7 @@ class StartAndEndTest {
     }
 
     @Test
+    @Tag("slow")
     void applicationThatIsHeldBackWaitsUntilItCanReadTheValues() {
         Topic<String, String> prices = fillPeer("no number", 20);
         CompletableFuture<?> starting = CompletableFuture.runAsync(() -> start(), task -> new Thread(task).start());
@@ -434,6 +436,7 @@ class StartAndEndTest {
     }
 
     @Test
+    @Tag("slow")
     void contextThatIsClosedOnAThreadOfReactorLetsItsNodeLeave() {
         fillPeer("1", 1);
         ConfigurableApplicationContext context = start();

@@ -36,6 +36,7 @@ class ReadmeTest {
     }
 
     @Test
+    @Tag("slow")
     void examplePrintsTheShownLinesAndEnds() throws IOException {
         assertExamplePrintsTheShownLines();
     }

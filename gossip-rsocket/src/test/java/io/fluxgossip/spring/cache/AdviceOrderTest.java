@@ -238,6 +238,7 @@ class AdviceOrderTest {
 
     @ParameterizedTest
     @CsvSource({"tea, 0, loaded", "tea, 2000, loaded", "milk, 0, overtaken"})
+    @Tag("slow")
     void updateIsNotKeptIfAnotherOfItsKeyOverlapsIt(String otherItem, int laterUpdates, String served) {
         application(CacheFirst.class).run(context -> {
             Prices prices = context.getBean(Prices.class);

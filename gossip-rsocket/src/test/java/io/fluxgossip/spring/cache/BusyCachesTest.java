@@ -82,6 +82,7 @@ class BusyCachesTest {
     }
 
     @Test
+    @Tag("slow")
     void burstNeitherDelaysNorWidensLaterEvictions() {
         start(node -> node.heapBudget(60_000_000));
         cache("n1", "articles").put("popular", "article");
@@ -117,6 +118,7 @@ class BusyCachesTest {
     }
 
     @Test
+    @Tag("slow")
     void instanceWithAFullBudgetReceivesAndSendsEvictions() {
         fill(start(node -> node.heapBudget(2_000_000)), "sessions");
         evictForSeconds("n1", 5);

@@ -154,6 +154,7 @@ class CacheManagerTest {
 
     @ParameterizedTest
     @CsvSource({"'', true", "prices, true", "'', false", "prices, false"})
+    @Tag("slow")
     void endpointClearsACacheThatOnlyOthersHaveUsed(String cacheNames, boolean clearsAll) {
         CacheManager there = new GossipCacheManager(new CaffeineCacheManager(), cluster.node("n2"));
         Cache prices = Objects.requireNonNull(there.getCache("prices"));

@@ -37,6 +37,7 @@ import reactor.core.publisher.Flux;
 class FeatureProviderTest {
 
     @Test
+    @Tag("slow")
     void providerReportsAnErrorWhileTheNodeIsJoiningAndIsReadyLater() {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             TopicSpec<String, Object> spec = GossipFeatureProvider.topic("features");
@@ -222,6 +223,7 @@ class FeatureProviderTest {
     }
 
     @Test
+    @Tag("slow")
     void providerReportsQuickChangesOfStalenessInTheirOrder() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Topic<String, Object> flags = cluster.node("n1").topic(GossipFeatureProvider.topic("features"));

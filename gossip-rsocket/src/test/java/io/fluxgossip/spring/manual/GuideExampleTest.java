@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.netty.http.client.HttpClient;
 import tools.jackson.databind.JsonNode;
@@ -69,6 +70,7 @@ class GuideExampleTest {
     }
 
     @Test
+    @Tag("slow")
     void exampleKeepsExistingValueOfCluster() {
         try (GossipNode other = RSocketGossip.cluster("shop").name("shop-2").startNow(Applications.LIMIT)) {
             Topic<String, String> flags = other.topic(Applications.Flags.FLAGS);
