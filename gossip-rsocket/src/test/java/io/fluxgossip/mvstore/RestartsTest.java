@@ -223,6 +223,26 @@ class RestartsTest {
     }
 
     @Test
+    @Tag("slow")
+    void truncatedFileIsKept(@TempDir Path scratch) throws IOException {
+        store("a");
+        byte[] whole = Files.readAllBytes(directory.resolve("a.mv"));
+        for (int length : new int[] {100, 8_192, 12_288, whole.length / 2, whole.length - 4_096, whole.length - 1}) {
+            Path other = Files.createTempDirectory(scratch, "cut");
+            byte[] cut = Arrays.copyOf(whole, length);
+            assertThat(length).isLessThan(whole.length);
+            Files.write(other.resolve("a.mv"), cut);
+
+            node("a").storage(MvStorage.in(other)).startNow(LIMIT).close();
+
+            assertThat(other.toFile().listFiles(file -> file.getName().contains(".damaged-")))
+                    .as("cut to %d bytes", length)
+                    .singleElement()
+                    .satisfies(kept -> assertThat(kept).hasBinaryContent(cut));
+        }
+    }
+
+    @Test
     void fileThatWasCutToNothingIsDamaged() throws IOException {
         store("a");
         Files.write(directory.resolve("a.mv"), new byte[0]);

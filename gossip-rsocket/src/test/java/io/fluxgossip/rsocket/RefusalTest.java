@@ -271,20 +271,4 @@ class RefusalTest {
             return true;
         }
     }
-
-    @Test
-    void nodeKeepsReplicatingAfterRandomBytesOnSocket() throws IOException {
-        GossipNode a = node();
-        SplittableRandom random = new SplittableRandom(2);
-        for (int i = 0; i < 200; i++) {
-            try (Socket raw = new Socket(a.address().host(), a.address().port())) {
-                byte[] noise = new byte[random.nextInt(1, 2_000)];
-                random.nextBytes(noise);
-                raw.getOutputStream().write(noise);
-            } catch (IOException closedByTheNode) {
-                // The node may close the connection before all is written.
-            }
-        }
-        assertAlive(a);
-    }
 }

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the reader accepts fields of later protocol versions, and the field order of other implementations. */
 @Tag("slow")
@@ -143,29 +144,20 @@ class UnknownFieldsTest {
         return bytes.toByteArray();
     }
 
-    @Test
-    void anEnvelopeOfAnotherKindIsReadAsUnknownWithTheNumberOfItsFirstField() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void envelopeOfAnotherKindIsReadAsUnknownWithItsFirstFieldThatIsNoScalar(boolean isFirstAScalar)
+            throws IOException {
+        Field.Builder first = isFirstAScalar
+                ? Field.newBuilder().addVarint(1)
+                : Field.newBuilder().addLengthDelimited(ByteString.EMPTY);
         UnknownFieldSet fields = UnknownFieldSet.newBuilder()
-                .addField(
-                        39,
-                        Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build())
+                .addField(39, first.build())
                 .addField(
                         40,
                         Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build())
                 .build();
         Message envelope = Proto.Envelope.newBuilder().setUnknownFields(fields).build();
-        assertThat(Wire.frame(envelope.toByteArray())).isEqualTo(new Unknown(39));
-    }
-
-    @Test
-    void unknownScalarFieldOfEnvelopeIsNotReadAsItsKind() throws IOException {
-        UnknownFieldSet fields = UnknownFieldSet.newBuilder()
-                .addField(39, Field.newBuilder().addVarint(1).build())
-                .addField(
-                        40,
-                        Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build())
-                .build();
-        Message envelope = Proto.Envelope.newBuilder().setUnknownFields(fields).build();
-        assertThat(Wire.frame(envelope.toByteArray())).isEqualTo(new Unknown(40));
+        assertThat(Wire.frame(envelope.toByteArray())).isEqualTo(new Unknown(isFirstAScalar ? 40 : 39));
     }
 }

@@ -275,14 +275,19 @@ class CacheManagerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, false"})
-    void clearingReachesALoadThatIsRunning(boolean isAsync, boolean isReactive) {
+    @CsvSource({"true, true, true", "true, false, true", "false, false, true", "true, true, false", "true, false, false"
+    })
+    void evictionReachesALoadThatIsRunning(boolean isAsync, boolean isReactive, boolean clears) {
         CaffeineCacheManager local = new CaffeineCacheManager();
         local.setAsyncCacheMode(isAsync);
         local.setCacheSpecification("expireAfterWrite=10m");
         Cache cache = Objects.requireNonNull(new GossipCacheManager(local, cluster.node("n1")).getCache("prices"));
         Supplier<String> load = () -> {
-            cache.clear();
+            if (clears) {
+                cache.clear();
+            } else {
+                cache.evict("tea");
+            }
             return "old";
         };
 

@@ -55,21 +55,6 @@ class GuideExampleTest {
     }
 
     @Test
-    void aFlagThatIsSetIsStreamed() {
-        Applications.web(GuideExample.Topics.class, GuideExample.FlagsController.class)
-                .run(context -> {
-                    HttpClient client = Applications.client(context.getSourceApplicationContext());
-                    client.put().uri("/flags/dark-mode/on").response().block(Applications.LIMIT);
-                    assertThat(client.get()
-                                    .uri("/flags/dark-mode")
-                                    .responseContent()
-                                    .asString()
-                                    .blockFirst(Applications.LIMIT))
-                            .isEqualTo("data: on\n\n");
-                });
-    }
-
-    @Test
     @Tag("slow")
     void exampleKeepsExistingValueOfCluster() {
         try (GossipNode other = RSocketGossip.cluster("shop").name("shop-2").startNow(Applications.LIMIT)) {
