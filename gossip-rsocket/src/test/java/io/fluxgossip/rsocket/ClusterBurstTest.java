@@ -41,7 +41,7 @@ import reactor.util.retry.Retry;
  * runs a longer burst.
  */
 @Tag("long")
-class ClusterBurstTest {
+class ClusterBurstTest implements SampledLeaks {
 
     private static final int NODES = 16;
     private static final int PEERS = NODES - 1;
@@ -73,17 +73,6 @@ class ClusterBurstTest {
 
     @AutoClose
     private final LogLines log = LogLines.ofAll();
-
-    /** Tracking each of about ten million buffers takes three times as long as the burst, so one in 128 is sampled. */
-    @BeforeAll
-    static void watchSomeBuffers() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.ADVANCED);
-    }
-
-    @AfterAll
-    static void watchAllBuffers() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    }
 
     @Test
     void burstAmongSixteenNodesConvergesWithBoundedMemoryAndNoLostConnection() {

@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.wire.Frame;
+import io.fluxgossip.rsocket.wire.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ class HealthyPeerTest {
     void requestsFromOneAddressAreAnsweredAtABoundedRate() throws IOException {
         GossipNode node =
                 cluster.start("a", spec -> spec.socket(socket -> socket.bound(Bound.REQUESTS_PER_SECOND, 20)));
-        byte[] exchange = RawPeer.bytes(new Frame.Tell(new Message.Exchange(List.of())));
+        byte[] exchange = Wire.bytes(new Frame.Tell(new Message.Exchange(List.of())));
         try (RawPeer peer = new RawPeer(node.address()).greet("x")) {
             for (int i = 0; i < 100; i++) {
                 peer.begin(RawPeer.REQUEST_RESPONSE, RawPeer.NO_FLAGS, exchange);

@@ -31,7 +31,7 @@ import reactor.core.publisher.Mono;
 
 /** Starts 32 real nodes at once with default settings. {@code -Dgossip.nodes=128} starts more. */
 @Tag("long")
-class ManyNodesTest {
+class ManyNodesTest implements SampledLeaks {
 
     private static final int NODES = Integer.getInteger("gossip.nodes", 32);
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -43,17 +43,6 @@ class ManyNodesTest {
     private final FaultyNetwork network = new FaultyNetwork();
     private final Queue<MemberEvent> failures = new ConcurrentLinkedQueue<>();
     private final long begunNanos = System.nanoTime();
-
-    /** Tracking every buffer takes several times as long as the work of the nodes. */
-    @BeforeAll
-    static void watchSomeBuffers() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.SIMPLE);
-    }
-
-    @AfterAll
-    static void watchAllBuffers() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    }
 
     private List<GossipNode> startAll(int count) {
         String seed = "127.0.0.1:" + FreePorts.next();

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.wire.Frame;
+import io.fluxgossip.rsocket.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ enum PeerAttack {
     STATE_THAT_IS_NOT_READ {
         @Override
         void once(AttackerConnections sockets) throws IOException {
-            byte[] request = RawPeer.bytes(new Frame.Tell(new Message.StateRequest("t", Digest.EMPTY)));
+            byte[] request = Wire.bytes(new Frame.Tell(new Message.StateRequest("t", Digest.EMPTY)));
             RawPeer peer = sockets.greet();
             for (int i = 0; i < 100; i++) {
                 peer.begin(RawPeer.REQUEST_STREAM, RawPeer.NO_FLAGS, withUnboundedDemand(request));
@@ -45,7 +46,7 @@ enum PeerAttack {
         @Override
         void once(AttackerConnections sockets) throws IOException {
             Message.Exchange exchange = new Message.Exchange(List.of(new DigestRequest.Full("t", Digest.EMPTY, 0)));
-            flood(sockets.greet(), RawPeer.REQUEST_RESPONSE, RawPeer.bytes(new Frame.Tell(exchange)));
+            flood(sockets.greet(), RawPeer.REQUEST_RESPONSE, Wire.bytes(new Frame.Tell(exchange)));
         }
     },
     REFUSALS_THAT_ARE_NOT_READ {
@@ -223,7 +224,7 @@ enum PeerAttack {
             peer.begin(
                     RawPeer.FIRE_AND_FORGET,
                     RawPeer.NO_FLAGS,
-                    RawPeer.bytes(new Frame.Tell(new Message.Push(topic, new Delta(runs)))));
+                    Wire.bytes(new Frame.Tell(new Message.Push(topic, new Delta(runs)))));
         }
     }
 

@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.FrameWriter;
+import io.fluxgossip.rsocket.wire.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -92,7 +93,7 @@ final class RawPeer implements Closeable {
     /** Sends a hello as a member of the cluster {@code test}, and waits for the welcome. */
     RawPeer greet(String name) throws IOException {
         Hello hello = new Hello("test", Hello.PROTOCOL, MemberState.of(new NodeId(name, 1), "", Map.of()));
-        setUp().begin(REQUEST_RESPONSE, NO_FLAGS, bytes(new Frame.Greeting(hello)));
+        setUp().begin(REQUEST_RESPONSE, NO_FLAGS, Wire.bytes(new Frame.Greeting(hello)));
         new DataInputStream(socket.getInputStream()).readFully(new byte[9]);
         return this;
     }
@@ -100,15 +101,6 @@ final class RawPeer implements Closeable {
     /** Waits until the node closes the connection, and returns the bytes received until then as text. */
     String readToEnd() throws IOException {
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-    }
-
-    static byte[] bytes(Frame frame) {
-        ByteBuf buffer = new FrameWriter(frame).write(UnpooledByteBufAllocator.DEFAULT);
-        try {
-            return ByteBufUtil.getBytes(buffer);
-        } finally {
-            buffer.release();
-        }
     }
 
     @Override

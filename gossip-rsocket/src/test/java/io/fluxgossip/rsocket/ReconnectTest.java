@@ -18,6 +18,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -33,9 +34,11 @@ class ReconnectTest {
 
     private static final Detection FAST = Detection.probing().every(Duration.ofMillis(50));
 
+    @AutoClose
+    private final Cluster cluster = new Cluster();
+
     @Test
     void aConnectionThatWasCutIsDialledAgainAndWhatWasMissedIsFetched() {
-        try (Cluster cluster = new Cluster()) {
             GossipNode a = cluster.start("a");
             Topic<String, String> here = a.topic(SPEC);
             try (StallingProxy proxy = new StallingProxy(a.address())) {
@@ -54,12 +57,10 @@ class ReconnectTest {
                 Await.until("fetched", () -> "1".equals(there.get("missed")));
                 assertThat(events).as("a connection is not a member").hasSize(1);
             }
-        }
     }
 
     @Test
     void aNodeThatRestartsUnderItsNameIsKnownAsRestartedAndFetchesWhatItWrote() {
-        try (Cluster cluster = new Cluster()) {
             GossipNode a = cluster.start("a");
             a.topic(SPEC);
             GossipNode b = cluster.start("b");
@@ -80,7 +81,6 @@ class ReconnectTest {
             events.ofType(MemberEvent.Restarted.class)
                     .filter(restarted -> restarted.previous().equals(b.id()))
                     .blockFirst(Cluster.LIMIT);
-        }
     }
 
     /** With random node names, this happens at every restart. */
@@ -88,7 +88,6 @@ class ReconnectTest {
     @Tag("long")
     void newNodeAtAddressOfFailedMemberKeepsItsConnection() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        try (Cluster cluster = new Cluster()) {
             GossipNode a = cluster.start("a", spec -> spec.meters(registry).node(node -> node.detection(FAST)));
             a.topic(SPEC);
             int port = FreePorts.next();
@@ -104,12 +103,10 @@ class ReconnectTest {
             double before = lost.count();
             Flux.interval(Duration.ofSeconds(3)).blockFirst();
             assertThat(lost.count()).isEqualTo(before);
-        }
     }
 
     @Test
     void twoNodesThatDialEachOtherKeepOneConnection() {
-        try (Cluster cluster = new Cluster()) {
             for (int i = 0; i < 10; i++) {
                 int portOfA = FreePorts.next();
                 int portOfB = FreePorts.next();
@@ -124,7 +121,6 @@ class ReconnectTest {
                 there.put("k", "2").block(Cluster.LIMIT);
                 Await.until("the second write has arrived", () -> "2".equals(here.get("k")));
             }
-        }
     }
 
     private static GossipNode dialling(String name, int port, int seed) {
@@ -143,7 +139,6 @@ class ReconnectTest {
     @Tag("slow")
     void diallingStopsAfterDuplicateConnectionIsClosed() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        try (Cluster cluster = new Cluster()) {
             int portOfA = FreePorts.next();
             int portOfD = FreePorts.next();
             GossipNode a = cluster.own(dialling("a", portOfA, portOfD));
@@ -164,6 +159,5 @@ class ReconnectTest {
                     .filter(window -> window.get(0).equals(window.get(5)))
                     .blockFirst(Cluster.LIMIT);
             assertThat(samples).as("three seconds without a byte").isNotNull();
-        }
     }
 }

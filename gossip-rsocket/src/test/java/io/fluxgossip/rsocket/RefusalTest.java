@@ -25,6 +25,7 @@ import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.FrameReader;
 import io.fluxgossip.rsocket.wire.FrameWriter;
 import io.fluxgossip.rsocket.wire.Origins;
+import io.fluxgossip.rsocket.wire.Wire;
 import io.fluxgossip.storm.SampleSize;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBufAllocator;
@@ -98,7 +99,7 @@ class RefusalTest {
                         stream,
                         RawPeer.FIRE_AND_FORGET,
                         RawPeer.NO_FLAGS,
-                        RawPeer.bytes(new Frame.Tell(new Message.Push("t", Delta.of(run)))));
+                        Wire.bytes(new Frame.Tell(new Message.Push("t", Delta.of(run)))));
             }
             Await.until("four writes", () -> topic.size() == 4);
             assertThat(refused()).isZero();

@@ -50,7 +50,7 @@ import reactor.core.publisher.Sinks;
 
 /** Checks that certificates and cluster keys can be replaced while nodes run, without lost writes or failed members. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces symbolic links, as Kubernetes does")
-class TlsRotationTest {
+class TlsRotationTest implements SampledLeaks {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
             .mode(Mode.sync(Duration.ofMillis(100)))
@@ -88,17 +88,6 @@ class TlsRotationTest {
 
     TlsRotationTest(@TempDir Path folder) {
         this.folder = folder;
-    }
-
-    /** Tracking every buffer costs more than the rest of the load, so one in 128 is sampled. */
-    @BeforeAll
-    static void watchSomeBuffers() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.ADVANCED);
-    }
-
-    @AfterAll
-    static void watchAllBuffers() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     }
 
     /** A node, its files, its cluster keys and its connections. */

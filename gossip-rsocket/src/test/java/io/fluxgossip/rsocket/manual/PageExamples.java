@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.reactivestreams.Publisher;
 import org.slf4j.helpers.MessageFormatter;
 import reactor.core.publisher.Flux;
@@ -21,7 +22,9 @@ import reactor.core.publisher.Flux;
  */
 abstract class PageExamples {
 
-    final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+    @AutoClose
+final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+
     final GossipNode node = cluster.node("n1");
     final Lines log = new Lines();
 
@@ -36,11 +39,6 @@ abstract class PageExamples {
         void warn(String format, @Nullable Object... arguments) {
             info(format, arguments);
         }
-    }
-
-    @AfterEach
-    void closeCluster() {
-        cluster.close();
     }
 
     /** Opens a topic of texts on all nodes, waits until it is ready, and returns its copies. */

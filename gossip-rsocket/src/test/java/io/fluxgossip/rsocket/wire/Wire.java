@@ -5,11 +5,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 /** Converts frames to and from byte arrays. */
-final class Wire {
+public final class Wire {
 
     private Wire() {}
 
-    static byte[] bytes(Frame frame) {
+    public static byte[] bytes(Frame frame) {
         ByteBuf buffer = new FrameWriter(frame).write(HeapAllocator.ONLY);
         try {
             return ByteBufUtil.getBytes(buffer);
