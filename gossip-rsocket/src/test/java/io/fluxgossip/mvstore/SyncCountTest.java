@@ -7,6 +7,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.storage.Storage;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @DisabledOnOs(OS.WINDOWS)
 @Tag("virtual-time")
 class SyncCountTest implements RecordingFiles.Listener {
+
+    private static final int SECONDS = SampleSize.of(30, 60);
 
     private int syncs;
 
@@ -59,7 +62,7 @@ class SyncCountTest implements RecordingFiles.Listener {
                     .topic(TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable(fsync));
             cluster.advance(Duration.ofSeconds(2));
             syncs = 0;
-            for (int second = 0; second < 60; second++) {
+            for (int second = 0; second < SECONDS; second++) {
                 for (int i = 0; i < perSecond; i++) {
                     byte[] value = new byte[bytes];
                     random.nextBytes(value);
@@ -67,8 +70,9 @@ class SyncCountTest implements RecordingFiles.Listener {
                 }
                 cluster.advance(Duration.ofSeconds(1));
             }
-            System.out.println(fsync + ", " + keys + " keys of " + bytes + " bytes: " + syncs + " syncs");
-            return syncs;
+            System.out.println(
+                    fsync + ", " + keys + " keys of " + bytes + " bytes: " + syncs + " syncs in " + SECONDS + " s");
+            return syncs * 60 / SECONDS;
         }
     }
 }

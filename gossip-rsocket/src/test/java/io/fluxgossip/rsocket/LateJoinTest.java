@@ -10,6 +10,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SampleSize;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.util.internal.PlatformDependent;
@@ -22,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** Tests a node that joins a cluster with a million entries. */
+/** Tests a node that joins a cluster with 90 MB of values. */
 @Tag("long")
 class LateJoinTest {
 
-    private static final int ENTRIES = 1_000_000;
+    private static final int ENTRIES = SampleSize.of(250_000, 1_000_000);
 
     /** Limit of direct memory: 64 MB for each node. Both nodes and the proxy run in this process. */
     private static final long LIMIT_BYTES = 128L << 20;
@@ -44,7 +45,7 @@ class LateJoinTest {
         try (Cluster cluster = new Cluster()) {
             GossipNode a = cluster.start("a");
             Topic<String, String> here = a.topic(SPEC);
-            String value = "v".repeat(90);
+            String value = "v".repeat(90_000_000 / ENTRIES);
             here.putAll(Flux.range(0, ENTRIES).map(i -> Map.entry("key-" + i, value)))
                     .block(LIMIT);
             try (StallingProxy proxy = new StallingProxy(a.address());
