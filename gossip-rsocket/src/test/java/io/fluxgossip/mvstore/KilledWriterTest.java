@@ -195,11 +195,13 @@ class KilledWriterTest {
     private void killOne(Duration fsync, int writes) throws IOException, InterruptedException {
         Writer writer = new Writer("web-0", fsync);
         writers.add(writer);
-        for (int kill = 0; kill <= KILLS; kill++) {
+        writer.start();
+        writer.awaitStart();
+        for (int kill = 1; kill <= KILLS; kill++) {
+            writer.awaitWrites(writes + kill - 1);
+            writer.kill();
             writer.start();
             writer.check(writer.awaitStart(), "after " + kill + " kills");
-            writer.awaitWrites(writes + kill);
-            writer.kill();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.storm.SampleSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Overloads three processes with 256 MB of heap with writes for a minute, and then kills one of them. */
+/** Overloads three processes with 256 MB of heap with writes for half a minute, and then kills one of them. */
 @Tag("long")
 class SaturationTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
@@ -72,7 +73,7 @@ class SaturationTest {
         for (String name : NAMES) {
             start(name, directory);
         }
-        Mono.delay(Duration.ofMinutes(1)).block(Duration.ofMinutes(2));
+        Mono.delay(Duration.ofSeconds(SampleSize.of(30, 60))).block(Duration.ofMinutes(2));
         assertThat(lines.keySet()).noneMatch(line -> line.contains("OutOfMemoryError") || line.matches(". failed ."));
         assertThat(processes).allMatch(Process::isAlive);
         long killed = now();
