@@ -24,7 +24,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Overloads three processes with 256 MB of heap with writes for half a minute, and then kills one of them. */
+/** Overloads three processes with 256 MB of heap with writes for 40 s, and then kills one of them. */
 @Tag("long")
 class SaturationTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
@@ -71,9 +71,9 @@ class SaturationTest {
     @Test
     void aQuietTopicIsStoredAndReplicatedAndNoMemberFails(@TempDir Path directory) throws IOException {
         for (String name : NAMES) {
-            start(name, directory);
+            start(name, directory.resolve(name));
         }
-        Mono.delay(Duration.ofSeconds(SampleSize.of(30, 60))).block(Duration.ofMinutes(2));
+        Mono.delay(Duration.ofSeconds(SampleSize.of(40, 60))).block(Duration.ofMinutes(2));
         assertThat(lines.keySet()).noneMatch(line -> line.contains("OutOfMemoryError") || line.matches(". failed ."));
         assertThat(processes).allMatch(Process::isAlive);
         long killed = now();
@@ -86,7 +86,7 @@ class SaturationTest {
                 .mapToLong(write -> lines.getOrDefault("a seen " + write.getKey(), killed) - write.getValue())
                 .max()
                 .orElseThrow();
-        try (GossipNode again = SaturatedNode.start("c", directory)) {
+        try (GossipNode again = SaturatedNode.start("c", directory.resolve("c"))) {
             Set<String> stored = again.topic(SaturatedNode.QUIET).keys();
             long oldestLost = written.entrySet().stream()
                     .filter(write -> !stored.contains(write.getKey()))
