@@ -87,7 +87,7 @@ class KilledWriterTest {
             ProcessBuilder jvm = ChildJvm.of(
                     KilledWriter.class,
                     List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"),
-                    directory.toString(),
+                    directory.resolve(name).toString(),
                     String.valueOf(lastNumber + MAX_UNREPORTED),
                     name,
                     address,
