@@ -99,6 +99,10 @@ class GuideShopTest {
             save(Guide.RELEASE.file("gossip-examples/recipes/" + name + ".java"));
         }
 
+        save(Guide.RELEASE.file("gossip-examples/src/main/java/io/fluxgossip/examples/RateLimit.java")
+                .replace("package io.fluxgossip.examples", "// src/main/java/shop/RateLimit.java\npackage shop")
+                .replaceFirst("(?s)private static \\S+ serve.*", "}"));
+
         Path classes = compile();
 
         assertThat(names)
@@ -200,7 +204,8 @@ class GuideShopTest {
             if (commandAndOutput[1].isBlank()) {
                 assertThat(shell(commandAndOutput[0])).as(step).isEmpty();
             } else {
-                await(commandAndOutput[0], commandAndOutput[1].strip());
+                // Since Spring 7.1, a space follows the name of a field of an event.
+                await(commandAndOutput[0], commandAndOutput[1].strip().replaceAll("(?m)^data: ?", "data: "));
             }
         }
     }
