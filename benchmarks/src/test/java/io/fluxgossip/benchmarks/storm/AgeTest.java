@@ -3,6 +3,7 @@ package io.fluxgossip.benchmarks.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.benchmarks.storm.AgeingCluster.Cost;
+import io.fluxgossip.storm.SampleSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,13 +11,13 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the costs of a cluster level off. Half of each run takes more than the day for which senders are kept.
  */
+@Tag("long")
 @Tag("virtual-time")
 class AgeTest {
 
@@ -26,24 +27,8 @@ class AgeTest {
         this.directory = directory;
     }
 
-    /** Simulates more than two days, which takes a slow core longer than the usual limit for a test that hangs. */
-    @Test
-    @Tag("slow")
-    @Timeout(600)
-    void costsAfter120ReplacementsAreThoseAfter60() throws IOException {
-        assertLevelsOff(120, Duration.ofMinutes(27));
-    }
-
-    @Test
-    @Tag("long")
-    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
-    void costsAfter1000ReplacementsAreThoseAfter500() throws IOException {
-        assertLevelsOff(1_000, Duration.ofMinutes(4));
-    }
-
     /** Such a node remembers up to 16,384 departed ones, so that their old writes cannot return. */
     @Test
-    @Tag("long")
     @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
     void nodeThatIsNeverRestartedGrowsByLessThan3KilobytesForEachNodeThatDeparts() throws IOException {
         try (AgeingCluster cluster = new AgeingCluster(directory, Duration.ofMinutes(4), Integer.MAX_VALUE)) {
@@ -56,7 +41,10 @@ class AgeTest {
         }
     }
 
-    private void assertLevelsOff(int replacements, Duration pause) throws IOException {
+    @Test
+    void costsAfterAllReplacementsAreThoseAfterHalfOfThem() throws IOException {
+        int replacements = SampleSize.of(120, 1_000);
+        Duration pause = Duration.ofMinutes(SampleSize.of(27, 4));
         try (AgeingCluster cluster = new AgeingCluster(directory, pause, 20)) {
             Map<Cost, Double> young = cluster.costsAfter(6);
             Map<Cost, Double> halfway = cluster.costsAfter(replacements / 2);

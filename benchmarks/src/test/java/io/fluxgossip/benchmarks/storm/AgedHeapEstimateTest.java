@@ -20,7 +20,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,12 +52,8 @@ class AgedHeapEstimateTest {
         SIBLINGS
     }
 
+    @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private static ReplicatedTopic open(GossipNode node, Kind kind, String name) {
         Duration ttl = Duration.ofSeconds(20);

@@ -1,4 +1,0 @@
-@NullMarked
-package io.fluxgossip.benchmarks.endurance;
-
-import org.jspecify.annotations.NullMarked;
