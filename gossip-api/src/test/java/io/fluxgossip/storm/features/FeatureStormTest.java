@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.access.Access;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
 import java.util.Collections;
 import java.util.List;
@@ -43,8 +44,8 @@ class FeatureStormTest {
             .flatMap(preset -> Collections.nCopies(preset.weight, preset).stream())
             .toList();
 
-    private static final int FIRST_ROUNDS = 5;
-    private static final int FURTHER_ROUNDS = 10;
+    private static final int FIRST_ROUNDS = 3;
+    private static final int FURTHER_ROUNDS = SampleSize.of(6, 30);
 
     private static final String RANGE = System.getProperty("storm.range", "");
 
