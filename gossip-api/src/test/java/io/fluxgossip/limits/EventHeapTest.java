@@ -197,9 +197,7 @@ class EventHeapTest {
     private static void noSizeExceedsTheCharge(SimulatedCluster cluster) {
         List<EventTopic<String>> topics = open(cluster, 10);
         // This also loads the classes of the assertion below, which take 80 kB of heap.
-        assertThat((double) chargeOfNode(topics.get(0)))
-                .as("%s", "charge at the start")
-                .isBetween(0.0, 1_000.0);
+        assertThat(chargeOfNode(topics.get(0))).as("%s", "charge at the start").isBetween(0.0, 1_000.0);
         long before = LiveHeap.bytes();
         for (Shape shape : List.of(
                 new Shape(10, 3_000, 3_000),

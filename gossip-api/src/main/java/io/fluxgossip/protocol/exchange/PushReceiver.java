@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Processes the fire-and-forget messages about entries: pushes, announcements of entries, and prunes, which ask this
  * node to stop pushing. A push or announcement for a topic that is not open is answered with a prune that says so.
  *
- * <p>A {@code sync} is null if the connection has closed since the message arrived. Entries are still applied then.
+ * <p>A {@link PeerSync} is null if the connection has closed since the message arrived. Entries are still applied then.
  */
 public record PushReceiver(
         CoreContext context,

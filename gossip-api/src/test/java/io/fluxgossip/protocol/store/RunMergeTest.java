@@ -21,7 +21,6 @@ import io.fluxgossip.protocol.store.MergeResult.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,11 +40,9 @@ class RunMergeTest {
 
     private boolean originsArePresent = true;
 
-    private final Predicate<NodeId> members = origin -> originsArePresent;
-
     @BeforeEach
     void setUpMembers() {
-        replica.setMembers(members);
+        replica.setMembers(_ -> originsArePresent);
     }
 
     private MergeResult receive(Run run) {
@@ -77,7 +74,7 @@ class RunMergeTest {
     /** Returns a replica whose entry size limit refuses every non-empty value. */
     private Replica small() {
         Replica small = Replica.empty(TopicConfig.of("t").withLimits(Limits.DEFAULT.withMaxEntryBytes(1)), SELF);
-        small.setMembers(members);
+        small.setMembers(_ -> originsArePresent);
         return small;
     }
 

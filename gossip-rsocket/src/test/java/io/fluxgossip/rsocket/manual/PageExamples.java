@@ -22,7 +22,7 @@ import reactor.core.publisher.Flux;
 abstract class PageExamples {
 
     @AutoClose
-final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+    final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
 
     final GossipNode node = cluster.node("n1");
     final Lines log = new Lines();

@@ -99,7 +99,8 @@ class GuideShopTest {
             save(Guide.RELEASE.file("gossip-examples/recipes/" + name + ".java"));
         }
 
-        save(Guide.RELEASE.file("gossip-examples/src/main/java/io/fluxgossip/examples/RateLimit.java")
+        save(Guide.RELEASE
+                .file("gossip-examples/src/main/java/io/fluxgossip/examples/RateLimit.java")
                 .replace("package io.fluxgossip.examples", "// src/main/java/shop/RateLimit.java\npackage shop")
                 .replaceFirst("(?s)private static \\S+ serve.*", "}"));
 
