@@ -140,11 +140,16 @@ class TwoInstancesTest {
         both.forEach(TwoInstancesTest::awaitImportBy);
         assertThat(both).allMatch(shop -> shop.readiness() == READY);
         assertThat(one.view()).contains("\"sale\":true");
-        assertThat(other.get("/prices/tea")).isEqualTo("3.00");
+        Await.until(
+                "the failure has cleared the cache",
+                LIMIT,
+                () -> other.get("/prices/tea").equals("4.00"));
+        assertThat(one.put("/prices/tea", "5.00")).isTrue();
+        assertThat(other.get("/prices/tea")).isEqualTo("4.00");
 
         both.forEach(shop -> shop.cable.mend());
         Await.until("the later write wins", LIMIT, () -> one.view().contains("\"sale\":false"));
-        Await.until("the eviction", LIMIT, () -> other.get("/prices/tea").equals("4.00"));
+        Await.until("the eviction", LIMIT, () -> other.get("/prices/tea").equals("5.00"));
     }
 
     /** Returns the instance that replaces the crashed one. */
@@ -162,18 +167,18 @@ class TwoInstancesTest {
         Await.until("it is alone", LIMIT, () -> other.put("/flags/crashed?everywhere", "true"));
         awaitImportBy(other);
         assertThat(other.readiness()).isEqualTo(READY);
-        assertThat(other.put("/prices/tea", "5.00")).isTrue();
+        assertThat(other.put("/prices/tea", "6.00")).isTrue();
 
         ShopProcess fresh = start(other);
         assertThat(fresh.view()).contains("\"crashed\":true");
-        assertThat(fresh.get("/prices/tea")).isEqualTo("5.00");
+        assertThat(fresh.get("/prices/tea")).isEqualTo("6.00");
         return fresh;
     }
 
     private void restart(ShopProcess one, ShopProcess other) throws IOException {
         one.close();
         other.close();
-        Files.writeString(folder.resolve("database/tea"), "6.00");
+        Files.writeString(folder.resolve("database/tea"), "7.00");
 
         ShopProcess first = start(null);
         Await.until("the first has begun a cluster", LIMIT, () -> first.readiness() == READY);
@@ -182,7 +187,7 @@ class TwoInstancesTest {
         assertThat(second.view()).doesNotContain("sale");
         assertThat(first.get("/catalog")).contains("Green tea").containsAnyOf(first.name, second.name);
         assertThat(first.put("/flags/sale?everywhere", "true")).isTrue();
-        assertThat(second.get("/prices/tea")).isEqualTo("6.00");
+        assertThat(second.get("/prices/tea")).isEqualTo("7.00");
     }
 
     /** The instances have only the default readiness probe, and a client sends requests to each one that it lets in. */
