@@ -123,7 +123,7 @@ class MemberTableTest {
         assertThat(table.presentCount()).isOne();
         assertThat(table.strangerCount()).isZero();
         assertThat(table.getByName("b")).isNull();
-        assertThat(table).hasToString("[a@1 ALIVE@0]");
+        assertThat(table.all()).containsExactly(known("a"));
     }
 
     @Test
