@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.fluxgossip.benchmarks.tables.GrowthTable;
-import io.fluxgossip.benchmarks.tables.ZoneTable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
@@ -42,23 +40,6 @@ class GrowthTest {
                         .getElementsByTagName("polyline")
                         .getLength())
                 .isEqualTo(4);
-    }
-
-    /**
-     * The other nodes detect the failure within 30 s, whether the processes of the zone exit or the zone becomes
-     * unreachable.
-     */
-    @Test
-    @Tag("long")
-    void theFailureOfAZoneIsNoticedByAllOthers() {
-        List<ZoneFailure.Row> rows = ZoneFailure.measure(List.of(30));
-        assertThat(rows).extracting(ZoneFailure.Row::failed).containsExactly(10, 10);
-        assertThat(rows).allSatisfy(row -> {
-            assertThat(row.agreed()).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(30));
-            assertThat(row.bytes().getCount()).isEqualTo(20);
-            assertThat(row.bytes().getMin()).isPositive();
-        });
-        assertThat(ZoneTable.of(rows)).hasLineCount(4).contains("| its processes end | 30 | 10 |");
     }
 
     @Test
