@@ -3,23 +3,23 @@ package io.fluxgossip.streams;
 import io.fluxgossip.Change;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.SlowPublisherVerification;
 import io.fluxgossip.fixtures.TestNodes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.reactivestreams.tck.PublisherVerification;
 import org.reactivestreams.tck.TestEnvironment;
 import org.testng.annotations.Test;
 import reactor.core.scheduler.Schedulers;
 
 /** Checks {@link Topic#changes()} against the rules of Reactive Streams. */
 @Test(groups = "slow")
-public class ChangesTckTest extends PublisherVerification<Change<String, String>> {
+public class ChangesTckTest extends SlowPublisherVerification<Change<String, String>> {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     public ChangesTckTest() {
-        super(new TestEnvironment(1_000, 50));
+        super(new TestEnvironment(1_000, 50), 300);
     }
 
     /** Returns the changes of a topic on a closed node: its entries, the {@code CaughtUp} marker, and completion. */

@@ -9,6 +9,9 @@ import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 import org.reactivestreams.tck.SubscriberBlackboxVerification;
 import org.reactivestreams.tck.TestEnvironment;
+import org.testng.annotations.AfterClass;
+import org.testng.annotations.BeforeClass;
+import org.testng.annotations.BeforeMethod;
 import org.testng.annotations.Test;
 import reactor.core.scheduler.Schedulers;
 
@@ -56,5 +59,24 @@ public class PutAllTckTest extends SubscriberBlackboxVerification<Map.Entry<Stri
     @Override
     public Map.Entry<String, String> createElement(int element) {
         return Map.entry("k" + element, "v");
+    }
+
+    // If a group is selected, TestNG runs only the set-up that is declared here.
+    @Override
+    @BeforeMethod
+    public void setUp() throws Exception {
+        super.setUp();
+    }
+
+    @Override
+    @BeforeClass
+    public void startPublisherExecutorService() {
+        super.startPublisherExecutorService();
+    }
+
+    @Override
+    @AfterClass
+    public void shutdownPublisherExecutorService() {
+        super.shutdownPublisherExecutorService();
     }
 }

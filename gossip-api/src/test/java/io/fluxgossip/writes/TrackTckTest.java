@@ -1,13 +1,13 @@
 package io.fluxgossip.writes;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.fixtures.SlowPublisherVerification;
 import io.fluxgossip.fixtures.TestNodes;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.LongStream;
 import org.reactivestreams.Publisher;
-import org.reactivestreams.tck.PublisherVerification;
 import org.reactivestreams.tck.TestEnvironment;
 import org.testng.annotations.AfterClass;
 import org.testng.annotations.Test;
@@ -16,7 +16,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Checks {@code track} against the rules of Reactive Streams. */
 @Test(groups = "slow")
-public class TrackTckTest extends PublisherVerification<Long> {
+public class TrackTckTest extends SlowPublisherVerification<Long> {
 
     private final Queue<GossipNode> nodes = new ConcurrentLinkedQueue<>();
 
