@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.*;
 import io.fluxgossip.rsocket.*;
+import io.fluxgossip.rsocket.secret.Keyring;
 import java.util.UUID;
 
 /** The training run for an AOT cache. Its cluster has no seeds outside this process, and no store. */
