@@ -74,7 +74,7 @@ class GuideOutsideKubernetesTest {
                 assertThat(shop.logs()).doesNotContain("\uFEFF");
             }
             if (example.equals(UNIT) || example.equals(STATEFUL_SET)) {
-                assertThat(folder.resolve("state/shop")).isNotEmptyDirectory();
+                assertThat(folder.resolve("shop-1/shop")).isNotEmptyDirectory();
             }
         }
     }
@@ -102,7 +102,7 @@ class GuideOutsideKubernetesTest {
         String settings = Manual.example(example.equals(SEED_FILE) ? COMPOSE : example)
                 .replaceAll("(?m)^# .*", "")
                 .replace("%H", host)
-                .replaceAll("%S|/var/lib", "state");
+                .replaceAll("%S|/var/lib", host);
         VARIABLE.matcher(settings).results().forEach(variable -> variables.put(variable.group(1), variable.group(2)));
         return variables;
     }
