@@ -28,7 +28,10 @@ public final class Workload {
     private static final int WARM_UPS = 6_000;
     private static final int SINGLES = 4_000;
     private static final int BURST = 200_000;
-    private static final int BURSTS = 3;
+
+    /** Number of bursts that warm up, and of those that are measured. Scheduling changes the cost of one by half. */
+    private static final int BURSTS = 10;
+
     private static final Duration REST = Duration.ofSeconds(6);
     private static final Duration IDLE = Duration.ofSeconds(6);
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -57,13 +60,12 @@ public final class Workload {
         FigureLine.print(Cost.SINGLE_CPU, micros(singles) / SINGLES);
         FigureLine.print(Cost.SINGLE_ALLOCATED, (double) singles.allocated() / SINGLES);
         FigureLine.print(Cost.SINGLE_PACKETS, (double) singles.packets() / SINGLES);
-        for (int warmUp = 1; warmUp < BURSTS; warmUp++) {
-            burst();
-        }
-        Meter burst = burst();
-        FigureLine.print(Cost.BURST_CPU, micros(burst) / BURST);
-        FigureLine.print(Cost.BURST_ALLOCATED, (double) burst.allocated() / BURST);
-        FigureLine.print(Cost.BURST_BYTES, (double) burst.bytes() / BURST);
+        bursts();
+        Meter burst = bursts();
+        double updates = BURSTS * BURST;
+        FigureLine.print(Cost.BURST_CPU, micros(burst) / updates);
+        FigureLine.print(Cost.BURST_ALLOCATED, burst.allocated() / updates);
+        FigureLine.print(Cost.BURST_BYTES, burst.bytes() / updates);
         pause(REST);
         Meter before = Meter.now();
         pause(IDLE);
@@ -120,8 +122,15 @@ public final class Workload {
     }
 
     /** Writes a burst on the first node, and waits until all nodes hold its last update. */
-    private Meter burst() {
+    private Meter bursts() {
         Meter before = Meter.now();
+        for (int number = 0; number < BURSTS; number++) {
+            burst();
+        }
+        return Meter.now().since(before);
+    }
+
+    private void burst() {
         List<Map.Entry<String, String>> updates = new ArrayList<>(BURST);
         for (int update = 0; update < BURST; update++) {
             updates.add(Map.entry(key(), value()));
@@ -129,7 +138,6 @@ public final class Workload {
         topics.getFirst().putAll(Flux.fromIterable(updates)).block(LIMIT);
         Map.Entry<String, String> last = updates.get(BURST - 1);
         await(last.getKey(), last.getValue());
-        return Meter.now().since(before);
     }
 
     private void await(String key, String value) {
