@@ -121,7 +121,6 @@ public final class Workload {
         return Meter.now().since(before);
     }
 
-    /** Writes a burst on the first node, and waits until all nodes hold its last update. */
     private Meter bursts() {
         Meter before = Meter.now();
         for (int number = 0; number < BURSTS; number++) {
@@ -130,6 +129,7 @@ public final class Workload {
         return Meter.now().since(before);
     }
 
+    /** Writes a burst on the first node, and waits until all nodes hold its last update. */
     private void burst() {
         List<Map.Entry<String, String>> updates = new ArrayList<>(BURST);
         for (int update = 0; update < BURST; update++) {
