@@ -56,6 +56,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
  * they are delayed. Then the node ends. The store must hold what the same writes give one after the other.
  */
 @Tag("storm")
+@Tag("real-time")
 class WriteOrderStormTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts, kills and renames the node of one directory, with failed starts and copies of the directory in between. */
 @Tag("storm")
+@Tag("real-time")
 @Tag("slow")
 class DirectoryStormTest {
 
