@@ -7,9 +7,12 @@ public enum Cost {
     SINGLE_CPU("CPU time of an update after warm-up, on all nodes", "µs"),
     SINGLE_ALLOCATED("allocated for it", "B"),
     SINGLE_PACKETS("packets sent for it", ""),
-    BURST_CPU("CPU time of an update in a burst", "µs"),
+    BURST_CPU("CPU time of an update in a burst that overwrites 1,000 keys", "µs"),
     BURST_ALLOCATED("allocated for it", "B"),
     BURST_BYTES("bytes sent for it", "B"),
+    WIDE_BURST_CPU("CPU time of an update in a burst that writes each key once", "µs"),
+    WIDE_BURST_ALLOCATED("allocated for it", "B"),
+    WIDE_BURST_BYTES("bytes sent for it", "B"),
     IDLE_CPU("CPU time of five idle nodes per second", "ms"),
     IDLE_PACKETS("packets that they send per second", "");
 

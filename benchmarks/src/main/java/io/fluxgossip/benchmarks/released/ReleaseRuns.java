@@ -41,7 +41,7 @@ public record ReleaseRuns(Path release, Consumer<String> progress) {
         Jvm released = today.preferring(release);
         Map<Jvm, Turns<Cost>> turns = Turns.measure(List.of(released, today), TURNS, (jvm, turn) -> {
             progress.accept("turn " + turn + "/" + TURNS + ", " + (jvm.equals(today) ? "this build" : "last release"));
-            Map<Cost, Double> costs = jvm.figures(Cost.class, List.of(), Duration.ofMinutes(1), progress);
+            Map<Cost, Double> costs = jvm.figures(Cost.class, List.of(), Duration.ofMinutes(2), progress);
             if (costs.size() < Cost.values().length) {
                 throw new IOException("the workload ended after " + costs.size() + " of its figures");
             }

@@ -17,8 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import reactor.core.publisher.Flux;
 
 /**
- * Five nodes that write one update at a time, then a burst, and then nothing. Prints what that costs, one {@link Cost}
- * per line. It runs with the library of this build and with that of the last release, so it only uses what both have.
+ * Five nodes that write one update at a time, then bursts on few keys, then nothing, and then bursts on many keys.
+ * Prints what that costs, one {@link Cost} per line. It runs with the library of this build and with that of the last
+ * release, so it only uses what both have.
  */
 public final class Workload {
 
@@ -27,9 +28,14 @@ public final class Workload {
     private static final int FIRST = 1_000;
     private static final int WARM_UPS = 6_000;
     private static final int SINGLES = 4_000;
+
+    /** A push has only the newest value of each key, so scheduling decides how many of these updates are sent. */
     private static final int BURST = 200_000;
 
-    /** Number of bursts that warm up, and of those that are measured. Scheduling changes the cost of one by half. */
+    /** This burst writes each key once. All its updates are sent, so each run does the same work. */
+    private static final int WIDE_BURST = 50_000;
+
+    /** Number of bursts that warm up, and of those that are measured. */
     private static final int BURSTS = 10;
 
     private static final Duration REST = Duration.ofSeconds(6);
@@ -60,8 +66,7 @@ public final class Workload {
         FigureLine.print(Cost.SINGLE_CPU, micros(singles) / SINGLES);
         FigureLine.print(Cost.SINGLE_ALLOCATED, (double) singles.allocated() / SINGLES);
         FigureLine.print(Cost.SINGLE_PACKETS, (double) singles.packets() / SINGLES);
-        bursts();
-        Meter burst = bursts();
+        Meter burst = warmBursts(BURST, KEYS);
         double updates = BURSTS * BURST;
         FigureLine.print(Cost.BURST_CPU, micros(burst) / updates);
         FigureLine.print(Cost.BURST_ALLOCATED, burst.allocated() / updates);
@@ -72,6 +77,11 @@ public final class Workload {
         Meter idle = Meter.now().since(before);
         FigureLine.print(Cost.IDLE_CPU, millis(idle) / IDLE.toSeconds());
         FigureLine.print(Cost.IDLE_PACKETS, (double) idle.packets() / IDLE.toSeconds());
+        Meter wide = warmBursts(WIDE_BURST, WIDE_BURST);
+        double wideUpdates = BURSTS * WIDE_BURST;
+        FigureLine.print(Cost.WIDE_BURST_CPU, micros(wide) / wideUpdates);
+        FigureLine.print(Cost.WIDE_BURST_ALLOCATED, wide.allocated() / wideUpdates);
+        FigureLine.print(Cost.WIDE_BURST_BYTES, wide.bytes() / wideUpdates);
     }
 
     private static double millis(Meter meter) {
@@ -100,8 +110,8 @@ public final class Workload {
         singles(NODES);
     }
 
-    private String key() {
-        return "key-" + written % KEYS;
+    private String key(int keys) {
+        return "key-" + written % keys;
     }
 
     private String value() {
@@ -113,7 +123,7 @@ public final class Workload {
     private Meter singles(int count) {
         Meter before = Meter.now();
         for (int update = 0; update < count; update++) {
-            String key = key();
+            String key = key(KEYS);
             String value = value();
             topics.get(update % NODES).put(key, value).block(LIMIT);
             await(key, value);
@@ -121,22 +131,27 @@ public final class Workload {
         return Meter.now().since(before);
     }
 
-    private Meter bursts() {
+    private Meter warmBursts(int size, int keys) {
+        bursts(size, keys);
+        return bursts(size, keys);
+    }
+
+    private Meter bursts(int size, int keys) {
         Meter before = Meter.now();
         for (int number = 0; number < BURSTS; number++) {
-            burst();
+            burst(size, keys);
         }
         return Meter.now().since(before);
     }
 
     /** Writes a burst on the first node, and waits until all nodes hold its last update. */
-    private void burst() {
-        List<Map.Entry<String, String>> updates = new ArrayList<>(BURST);
-        for (int update = 0; update < BURST; update++) {
-            updates.add(Map.entry(key(), value()));
+    private void burst(int size, int keys) {
+        List<Map.Entry<String, String>> updates = new ArrayList<>(size);
+        for (int update = 0; update < size; update++) {
+            updates.add(Map.entry(key(keys), value()));
         }
         topics.getFirst().putAll(Flux.fromIterable(updates)).block(LIMIT);
-        Map.Entry<String, String> last = updates.get(BURST - 1);
+        Map.Entry<String, String> last = updates.getLast();
         await(last.getKey(), last.getValue());
     }
 
