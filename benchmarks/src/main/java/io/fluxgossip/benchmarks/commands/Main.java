@@ -522,8 +522,8 @@ public final class Main {
     @Command(
             description =
                     "Compare CPU time, allocations and packets of this build with those of the last release, and list"
-                            + " what has grown by more than 10 %%. Run it in a checkout with the whole history. Takes less"
-                            + " than five minutes; the first run builds the release, which takes two more.")
+                            + " what has grown by more than 10 %%. Run it in a checkout with the whole history. Takes"
+                            + " seven minutes; the first run builds the release, which takes two more.")
     void release(@Mixin Output out) throws Exception {
         Path script = Path.of(".ci", "baseline");
         out.require(Files.isExecutable(script), "there is no " + script + " here; run this in the root of a checkout");
@@ -535,7 +535,7 @@ public final class Main {
         if (build.waitFor() != 0) {
             throw new IOException("the last release could not be built");
         }
-        out.write(ReleaseTable.of(new ReleaseRuns(Path.of(folder, "gossip.jar"), progress).measure()));
+        out.write(ReleaseTable.of(new ReleaseRuns(Path.of(folder), progress).measure()));
     }
 
     // Simulations

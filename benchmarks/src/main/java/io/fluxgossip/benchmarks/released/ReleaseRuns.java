@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 /**
  * Runs {@link Workload} with the last release and with this build in turn, each time in a new JVM.
  *
- * @param release a jar with the library and its dependencies
+ * <p>Both run with the dependencies of this build. The rest of the class path changes the scheduling, and with it the
+ * bytes of a burst that overwrites keys by up to a third.
+ *
+ * @param release the folder with the jars of the release
  */
 public record ReleaseRuns(Path release, Consumer<String> progress) {
 
@@ -38,7 +41,8 @@ public record ReleaseRuns(Path release, Consumer<String> progress) {
 
     public List<Row> measure() throws IOException {
         Jvm today = new Jvm(Workload.class);
-        Jvm released = today.preferring(release);
+        Jvm released =
+                today.preferring(release.resolve("gossip-api.jar")).preferring(release.resolve("gossip-rsocket.jar"));
         Map<Jvm, Turns<Cost>> turns = Turns.measure(List.of(released, today), TURNS, (jvm, turn) -> {
             progress.accept("turn " + turn + "/" + TURNS + ", " + (jvm.equals(today) ? "this build" : "last release"));
             Map<Cost, Double> costs = jvm.figures(Cost.class, List.of(), Duration.ofMinutes(2), progress);
