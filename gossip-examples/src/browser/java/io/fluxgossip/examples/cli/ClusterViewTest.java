@@ -452,6 +452,7 @@ class ClusterViewTest extends BrowserTest {
     @ParameterizedTest
     @CsvSource({"1440, 900, LIGHT", "1024, 768, DARK", "390, 844, LIGHT"})
     void layoutHasNoOverlapOrOverflow(int width, int height, ColorScheme scheme) throws IOException {
+        page.context().close();
         page = visitFolded(
                 new Browser.NewContextOptions().setViewportSize(width, height).setColorScheme(scheme));
         String name = width + "-" + scheme.name().toLowerCase(Locale.ROOT);

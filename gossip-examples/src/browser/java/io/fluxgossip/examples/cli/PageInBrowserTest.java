@@ -296,6 +296,7 @@ class PageInBrowserTest extends BrowserTest {
     @ParameterizedTest
     @CsvSource({"light, 1280, 900", "dark, 1280, 900", "phone, 390, 844"})
     void eachViewHasNoAccessibilityViolations(String name, int width, int height) throws IOException {
+        page.context().close();
         page = visit(new Browser.NewContextOptions()
                 .setViewportSize(width, height)
                 .setColorScheme(name.equals("dark") ? ColorScheme.DARK : ColorScheme.LIGHT));
