@@ -158,6 +158,7 @@ class ChangingMembersTest {
 
     @ParameterizedTest
     @CsvSource({"10, 2", "10, 5", "36, 2", "36, 12"})
+    @Tag("long")
     void healedPartitionCausesNoSuspicionsWithinASide(int nodes, int lost) {
         start(nodes);
         List<MemberEvent> suspicions = suspicionsAmong(cutOff(lost, /* isSilent= */ false));

@@ -113,7 +113,7 @@ class FewHoldersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void manySmallTopicsGoOnAfterASwitchToAsync() {
         try (SimulatedCluster cluster = largeCluster()) {
             List<GossipNode> nodes = new ArrayList<>(cluster.nodes());
@@ -244,6 +244,7 @@ class FewHoldersTest {
     }
 
     @Test
+    @Tag("long")
     void closedRoomsCostALaterSharedTopicNoConnections() {
         try (SimulatedCluster cluster = largeCluster()) {
             for (int round = 0; round < 6; round++) {

@@ -29,7 +29,7 @@ class SilentConnectionsTest {
 
     @ParameterizedTest
     @CsvSource({"2, 1, 3", "2, 1, 60", "5, 2, 3", "5, 1, 60", "40, 15, 70"})
-    @Tag("slow")
+    @Tag("long")
     void noMemberFailsWhenAFirewallForgetsItsConnections(int members, int behindFirewall, int ageSeconds) {
         try (SimulatedCluster cluster = SimulatedCluster.of(members, 1)) {
             List<Topic<String, String>> topics = cluster.topics(SPEC);

@@ -379,6 +379,7 @@ class ThinLineTest {
     }
 
     @Test
+    @Tag("long")
     void joinerDoesNotPollManyMembersWhileItsLineIsFull() {
         start(59, spec("t", "sync"));
         cluster.topics(spec("t", "sync")).forEach(writer -> putAll(writer, "key" + writes++ + "-", 35));

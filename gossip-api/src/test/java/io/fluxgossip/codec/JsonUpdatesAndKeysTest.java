@@ -349,7 +349,7 @@ class JsonUpdatesAndKeysTest {
     record Policy(Set<Rule> rules, int revision) {}
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void elementsOfALargeSetThatDifferOnlyInAListKeepTheirOwnProperties() {
         List<String> rules = IntStream.range(0, 2_000)
                 .mapToObj(i -> "{'users':['u" + i + "'],'x':" + i + "}")
@@ -415,7 +415,7 @@ class JsonUpdatesAndKeysTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void lookupOfAnAbsentKeyDoesNotDecodeKeysThatWereOnlyOverwritten() {
         Topic<Counted, String> topic = cluster.node("n2").topic(TopicSpec.of("u", codec(Counted.class), Codec.utf8()));
         Counted absent = new Counted(Set.of("x", "y"));

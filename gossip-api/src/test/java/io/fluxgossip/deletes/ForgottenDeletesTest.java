@@ -197,7 +197,7 @@ class ForgottenDeletesTest {
     /** The deletes are forgotten for their number while the store is recent, or for their age. */
     @ParameterizedTest
     @CsvSource({"false, 0", "false, 60", "true, 60"})
-    @Tag("slow")
+    @Tag("long")
     void distantVolumeIsRepairedBeforeItIsReadyIfDeletesWereForgotten(boolean byAge, int asyncSeconds) {
         TopicSpec<String, String> spec = SPEC.durable()
                 .tombstoneTtl(ofHours(1))
@@ -224,7 +224,7 @@ class ForgottenDeletesTest {
 
     /** A new node may first ask another new one, which proves nothing, or lose its question. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void nodesThatJoinTogetherOverALossyNetworkLearnWhatWasDeleted() {
         TopicSpec<String, String> spec = SPEC.mode(Mode.async(ofMinutes(1)));
         for (int seed = 1; seed <= 8; seed++) {
@@ -296,7 +296,7 @@ class ForgottenDeletesTest {
 
     /** The paused node drops the values later, and sends their tombstones to a node that has purged them. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void ownerKeepsValuesThatAMemberFetchesAgainWhileItsTombstonesAreAnswered() {
         for (int seed = 1; seed <= 12; seed++) {
             try (SimulatedCluster distant = SimulatedCluster.of(
@@ -341,7 +341,7 @@ class ForgottenDeletesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
+    @Tag("long")
     void ownerKeepsValuesThatTheOthersHaveDroppedAndForgotten(boolean restarts) {
         TopicSpec<String, String> spec = SPEC.durable();
         List<Topic<String, String>> topics = cluster.topics(spec);

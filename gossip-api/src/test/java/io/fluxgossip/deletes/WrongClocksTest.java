@@ -118,7 +118,7 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3, 300})
-    @Tag("slow")
+    @Tag("long")
     void twoWrongClocksThatMeetEachOtherFirstEndNoSession(int secondsCutOff) {
         try (SimulatedCluster cluster = cluster(5)) {
             writeSessions(cluster);
@@ -136,7 +136,7 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-2, 0})
-    @Tag("slow")
+    @Tag("long")
     void sessionsThatWereStoredAloneWithAClockBehindSurviveARestartAmongMembers(int hoursAfter) {
         try (SimulatedCluster cluster = cluster(1)) {
             cluster.setClock("n1", ofHours(-2));

@@ -269,7 +269,7 @@ class LastCopyTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void memberBehindAFirewallThatLacksHundredsOfTopicsIsNotAwaited() {
         memberBehindAFirewallThatLacksTheTopicsIsNotAwaited(300, /* isOnlyWriter= */ false);
     }

@@ -172,7 +172,7 @@ class StopsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void leaveWithManyBusyKeysAtADistanceRaisesNoFalseAlarm() {
         int keys = 99_000;
         List<Topic<String, String>> topics = cluster.latency(ofMillis(300)).topics(ORDERS);

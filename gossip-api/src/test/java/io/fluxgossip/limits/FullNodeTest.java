@@ -98,7 +98,7 @@ class FullNodeTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("long")
     void nodeThatHoldsLessThanAMemberIsNotReadyUntilThereIsRoom(Limit limit) {
         Topic<String, String> first = cluster.topics(SPEC).get(0);
         fill(first, "k", 3_000);
@@ -173,7 +173,7 @@ class FullNodeTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("long")
     void topicThatIsEquallyFullEverywhereBlocksOnlyASmallerNode(Limit limit) {
         List<String> names = List.of("n1", "n2", "n3", "n4");
         List<Topic<String, String>> topics = names.stream()
@@ -209,7 +209,7 @@ class FullNodeTest {
     /** With more unrelated deletes than are remembered exactly, only the refusal itself protects the value. */
     @ParameterizedTest
     @CsvSource({"1, 1", "2000, 1", "1, 5000", "2000, 5000"})
-    @Tag("slow")
+    @Tag("long")
     void refusedUpdateThatIsLostWithItsWriterDeletesNothing(int refusedKeys, int unrelatedDeletes) {
         TopicSpec<String, String> spec = SPEC.tombstoneTtl(ofMinutes(1));
         Topic<String, String> first = cluster.node("n1").topic(spec);

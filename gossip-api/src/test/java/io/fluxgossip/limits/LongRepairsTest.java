@@ -98,7 +98,7 @@ class LongRepairsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"repair", "crash", "connection", "topic"})
-    @Tag("slow")
+    @Tag("long")
     void snapshotsAreReleasedHoweverTheSketchEnds(String end) {
         Topic<String, String> lacking = diverged(1, 20_000).get(0);
         Replica ofHolder = Internals.replicaOf(open("holder", "t0"));

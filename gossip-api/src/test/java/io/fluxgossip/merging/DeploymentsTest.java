@@ -88,7 +88,7 @@ class DeploymentsTest {
         assertThat(cluster.topics(spec)).allMatch(set -> set.contains("admins", "ann"));
     }
 
-    @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {1, 50})
     void additionOnTheDiskOfAnOfflineNodeSurvivesARemovalThatHasNotSeenIt(int hours) {

@@ -88,6 +88,7 @@ class MergingCostsTest {
      * Crashes and restarts a node that increments the counter, as often as {@code -Dgossip.restarts} says.
      */
     @Test
+    @Tag("long")
     void restartsKeepCounterExactAndCellCountBounded() {
         int restarts = Integer.getInteger("gossip.restarts", SampleSize.of(70, 100));
         MergingSpec<CounterTopic<String>> spec = TopicSpec.counter("c", Codec.utf8());

@@ -263,7 +263,7 @@ class OvertakenReplacementTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void restartedNodeDelaysNoUpdateAndDoesNotUndoARemoval() {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
         SiblingsTopic<String, String> restarted =

@@ -73,7 +73,7 @@ class DistantConfirmationsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void collectorWaitsForTheMembersOfOtherRegions() {
         try (SimulatedCluster cluster = threeRegions(36)) {
             cluster.advance(ofSeconds(50));

@@ -55,7 +55,7 @@ class DistantHoldersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void nodeIsReadyWithTheKeysOf64HoldersAlthoughItsDialsTakeTurns() {
         expectAllKeysThroughASeedWithoutTheTopic(64);
     }

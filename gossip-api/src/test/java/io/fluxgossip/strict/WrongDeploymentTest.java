@@ -214,7 +214,7 @@ class WrongDeploymentTest {
 
     @ParameterizedTest
     @MethodSource("differentKinds")
-    @Tag("slow")
+    @Tag("long")
     void anotherKindShowsNothingAndHarmsNothing(Kind old, Kind next) {
         ReplicatedTopic kept = open(cluster.node("n2"), old, 0);
         open(cluster.node("n1"), old, 3);
@@ -430,7 +430,7 @@ class WrongDeploymentTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void witnessIsFoundAmongManyMembersThatCanReadTheTopic() {
         IntStream.range(0, 40).forEach(i -> cluster.add("feed" + i).topic(TEXTS));
         makeUnreadableForAServingMember();

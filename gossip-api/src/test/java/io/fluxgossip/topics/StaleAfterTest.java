@@ -214,7 +214,7 @@ class StaleAfterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
+    @Tag("long")
     void newMemberThatFetchesForMinutesMakesNoOtherStale(boolean isAsync) {
         TopicSpec<String, String> spec = isAsync ? SPEC.mode(Mode.async(ofSeconds(1))) : SPEC;
         start(3, number -> spec);
@@ -443,7 +443,7 @@ class StaleAfterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void largeClusterRaisesNoAlarmButForTheNodeThatIsCutOff() {
         int nodes = SampleSize.of(20, 40);
         start(nodes, number -> SPEC, node -> node.maxLinks(SampleSize.of(6, 16)));

@@ -160,7 +160,7 @@ class StorageFaultsTest {
     /** The disk stores about 10 MB a second, and the topic has 10 MB. */
     @ParameterizedTest
     @CsvSource({"1000, 3", "4000, 4", "8000, 5", "40000, 6"})
-    @Tag("slow")
+    @Tag("long")
     void journalStaysBoundedWhileWritesGoOnDuringRewrites(int writesPerSecond, int maxCopies) {
         int keys = 10_000;
         TopicSpec<String, String> spec =

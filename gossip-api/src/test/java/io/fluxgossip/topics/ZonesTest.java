@@ -213,7 +213,7 @@ class ZonesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void largeClusterStopsUsingTheTreeWhenTheLastHolderWithoutAZoneLeaves() {
         start(14);
         cluster.add("plain").topic(SPEC);

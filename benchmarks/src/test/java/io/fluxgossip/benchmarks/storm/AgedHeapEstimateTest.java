@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
  * Compares what a topic charges to the heap budget with the heap that its entries really add to a node. The budget
  * leaves out what an empty topic takes, so that has a bound of its own.
  */
-@Tag("slow")
+@Tag("long")
 @Tag("virtual-time")
 class AgedHeapEstimateTest {
 

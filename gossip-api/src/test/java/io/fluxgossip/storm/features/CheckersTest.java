@@ -49,7 +49,7 @@ class CheckersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void sameSeedGivesSameTrace() {
         Set<Feature> all = EnumSet.complementOf(EnumSet.of(Feature.LARGE_CLUSTER));
         all.removeIf(feature -> feature.percent == 0);

@@ -269,7 +269,7 @@ class DoctorTest {
         "doctor 127.0.0.1:1 --secret-file of-option, GOSSIP_SECRET_FILE, of-variable, of-option cannot be read",
         "node --name a --bind 127.0.0.1:0, GOSSIP_SECRET_FILE, of-variable, of-variable cannot be read"
     })
-    @Tag("slow")
+    @Tag("long")
     void variableStandsInForItsSecurityOption(String arguments, String variable, String value, String message)
             throws IOException, InterruptedException {
         ProcessBuilder command = ChildJvm.of(Main.class, List.of(), arguments.split(" ", -1));
@@ -284,7 +284,7 @@ class DoctorTest {
 
     @ParameterizedTest
     @CsvSource({"shop, shop", "'', gossip"})
-    @Tag("slow")
+    @Tag("long")
     void variablesOfTheOtherCommandsApply(String variable, String cluster) throws IOException, InterruptedException {
         String key = "a key of sixteen bytes";
         nodes.add(RSocketGossip.cluster(cluster).secret(Keyring.of(key)).startNow(Duration.ofSeconds(20)));

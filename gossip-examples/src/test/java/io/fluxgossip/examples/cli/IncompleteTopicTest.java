@@ -60,7 +60,7 @@ class IncompleteTopicTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
+    @Tag("long")
     void getFailsIfTheOnlyWholeCopyIsGoneButPrintsAKeyThatHasArrived(boolean closesOnlyTheTopic) {
         ObservedCluster observed = observe(1);
         (closesOnlyTheTopic ? holder.topic(ORDERS).leave() : holder.leave(Duration.ofSeconds(1)))

@@ -87,7 +87,7 @@ class KubernetesRecipeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"members --seed", "doctor"})
-    @Tag("slow")
+    @Tag("long")
     void commandSaysThatItHasRefusedTheNameOfAMember(String command) throws Exception {
         List<String> options = new PemFolder(folder, "ca").options("shop");
         Tls forAll = tls(options).identity((certificate, member) -> true);
@@ -101,7 +101,7 @@ class KubernetesRecipeTest {
 
     @ParameterizedTest
     @CsvSource({"members --seed, ',', true", "doctor, ',', true", "doctor, '', false"})
-    @Tag("slow")
+    @Tag("long")
     void refusalHintsAtTheTwoKeysOfARotation(String command, String separator, boolean hints) throws IOException {
         String old = "the old key of the cluster";
         String fresh = "the new key of the cluster";

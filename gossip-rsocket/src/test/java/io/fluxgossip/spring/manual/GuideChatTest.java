@@ -210,6 +210,7 @@ class GuideChatTest {
     }
 
     @Test
+    @Tag("long")
     void clientsThatStallVanishOrSendTooMuchAreDisconnectedAndDelayNoOther() throws Exception {
         ConfigurableApplicationContext instance = start();
         Client reader = new Client(instance, "lobby/reader");
