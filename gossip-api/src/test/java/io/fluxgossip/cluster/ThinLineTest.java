@@ -41,7 +41,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Each update crosses a line of limited bandwidth once, and no key waits for long. */
-@Tag("slow")
+@Tag("long")
 @Tag("virtual-time")
 class ThinLineTest {
 
@@ -379,7 +379,6 @@ class ThinLineTest {
     }
 
     @Test
-    @Tag("long")
     void joinerDoesNotPollManyMembersWhileItsLineIsFull() {
         start(59, spec("t", "sync"));
         cluster.topics(spec("t", "sync")).forEach(writer -> putAll(writer, "key" + writes++ + "-", 35));

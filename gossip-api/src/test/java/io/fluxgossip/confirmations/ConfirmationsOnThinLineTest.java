@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Confirmations leave a thin line to the writes that they wait for. */
-@Tag("slow")
+@Tag("long")
 @Tag("virtual-time")
 class ConfirmationsOnThinLineTest {
 

@@ -37,7 +37,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Runs the commands of the manual's section on backups, in their order, against a cluster of two nodes. */
-@Tag("slow")
+@Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs the commands of the page with sh")
 class BackupPageTest {
 
@@ -169,7 +169,6 @@ class BackupPageTest {
     }
 
     @Test
-    @Tag("long")
     void hundredThousandKeysSurviveBothWaysAndTheImportOfADump() throws Exception {
         List<String> steps =
                 stepsOfThePage().stream().map(step -> step.group(1)).toList();
