@@ -16,6 +16,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>io.fluxgossip.compatibility</module.name>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
