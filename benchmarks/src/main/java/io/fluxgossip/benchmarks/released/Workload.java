@@ -66,22 +66,14 @@ public final class Workload {
         FigureLine.print(Cost.SINGLE_CPU, micros(singles) / SINGLES);
         FigureLine.print(Cost.SINGLE_ALLOCATED, (double) singles.allocated() / SINGLES);
         FigureLine.print(Cost.SINGLE_PACKETS, (double) singles.packets() / SINGLES);
-        Meter burst = warmBursts(BURST, KEYS);
-        double updates = BURSTS * BURST;
-        FigureLine.print(Cost.BURST_CPU, micros(burst) / updates);
-        FigureLine.print(Cost.BURST_ALLOCATED, burst.allocated() / updates);
-        FigureLine.print(Cost.BURST_BYTES, burst.bytes() / updates);
+        printBursts(BURST, KEYS, Cost.BURST_CPU, Cost.BURST_ALLOCATED, Cost.BURST_BYTES);
         pause(REST);
         Meter before = Meter.now();
         pause(IDLE);
         Meter idle = Meter.now().since(before);
         FigureLine.print(Cost.IDLE_CPU, millis(idle) / IDLE.toSeconds());
         FigureLine.print(Cost.IDLE_PACKETS, (double) idle.packets() / IDLE.toSeconds());
-        Meter wide = warmBursts(WIDE_BURST, WIDE_BURST);
-        double wideUpdates = BURSTS * WIDE_BURST;
-        FigureLine.print(Cost.WIDE_BURST_CPU, micros(wide) / wideUpdates);
-        FigureLine.print(Cost.WIDE_BURST_ALLOCATED, wide.allocated() / wideUpdates);
-        FigureLine.print(Cost.WIDE_BURST_BYTES, wide.bytes() / wideUpdates);
+        printBursts(WIDE_BURST, WIDE_BURST, Cost.WIDE_BURST_CPU, Cost.WIDE_BURST_ALLOCATED, Cost.WIDE_BURST_BYTES);
     }
 
     private static double millis(Meter meter) {
@@ -131,9 +123,14 @@ public final class Workload {
         return Meter.now().since(before);
     }
 
-    private Meter warmBursts(int size, int keys) {
+    /** Warms up, and prints the three costs of an update in bursts of this size. */
+    private void printBursts(int size, int keys, Cost cpu, Cost allocated, Cost bytes) {
         bursts(size, keys);
-        return bursts(size, keys);
+        Meter meter = bursts(size, keys);
+        double updates = BURSTS * size;
+        FigureLine.print(cpu, micros(meter) / updates);
+        FigureLine.print(allocated, meter.allocated() / updates);
+        FigureLine.print(bytes, meter.bytes() / updates);
     }
 
     private Meter bursts(int size, int keys) {
