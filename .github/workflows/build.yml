@@ -55,9 +55,8 @@ jobs:
       - id: list
         env:
           GROUP: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}
-        # The job fast-tier runs the stage `fast`.
         run: |
-          names="$(.ci/run --list "$GROUP" | jq -Rnc '[inputs] - ["fast"]')"
+          names="$(.ci/run --list "$GROUP" | jq -Rnc '[inputs]')"
           echo "names=$names" >> "$GITHUB_OUTPUT"
 
   stage:
