@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** What overwritten keys do to repairs and conflicts. {@code BusyStorm} checks that the repairs succeed. */
-@Tag("virtual-time")
 class BusyKeysTest {
 
     private static final TopicSpec<String, String> PRICES =

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that gets the address of a crashed member merges its cluster with that one only if they belong together. */
-@Tag("virtual-time")
 class ReusedAddressTest {
 
     @AutoClose

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** Acknowledgements among about as many members as the relays of one node can be connected to. */
 @Tag("slow")
-@Tag("virtual-time")
 class RelayChoiceTest {
 
     @Test

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** A removal takes effect, is not undone by a write that changes nothing, and takes no room of values. */
-@Tag("virtual-time")
 class RemovalsTest {
 
     private static final TopicSpec<String, String> VALUES = TopicSpec.of("values", Codec.utf8(), Codec.utf8());

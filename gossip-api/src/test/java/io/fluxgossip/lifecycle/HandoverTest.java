@@ -42,7 +42,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A node that leaves hands over what it holds, in any mode and while the members write. */
-@Tag("virtual-time")
 class HandoverTest {
 
     static List<Mode> slowModes() {

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No well-formed message, whatever its content, makes the core throw, exceed its limits or stop answering. */
-@Tag("virtual-time")
 class LyingPeerTest {
 
     private static final int KEYS = 40;

@@ -43,7 +43,6 @@ import reactor.core.publisher.Mono;
  * Measures what subscribers cost a writer, in bytes allocated by the writing thread, which do not depend on machine
  * load.
  */
-@Tag("virtual-time")
 class StreamCostsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

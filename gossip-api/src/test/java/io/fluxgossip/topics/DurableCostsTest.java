@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What durable topics cost a node as their number grows, and while the disk is slow. */
-@Tag("virtual-time")
 class DurableCostsTest {
 
     private final MemoryStorage disk = new MemoryStorage(1);

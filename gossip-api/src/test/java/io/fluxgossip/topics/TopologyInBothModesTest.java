@@ -42,7 +42,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The entries of a topic with a topology travel between neighbours, by pushes and by exchanges. */
-@Tag("virtual-time")
 class TopologyInBothModesTest {
 
     private static final TopicSpec<String, String> PLAIN = TopicSpec.of("readings", Codec.utf8(), Codec.utf8());

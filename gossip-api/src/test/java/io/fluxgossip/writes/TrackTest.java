@@ -44,7 +44,6 @@ import reactor.test.publisher.TestPublisher;
 import reactor.util.context.Context;
 
 /** {@code track} keeps an owned value for as long as a stream runs, and for a grace period after it. */
-@Tag("virtual-time")
 class TrackTest {
 
     private static final Duration GRACE = ofSeconds(10);

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
-@Tag("virtual-time")
 class CrashTest implements RecordingFiles.Listener {
 
     private static final int ONE_IN = SampleSize.of(40, 1);

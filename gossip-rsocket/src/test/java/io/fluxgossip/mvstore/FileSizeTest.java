@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A file stays near the size of its data, and a node gets out of a disk that it has filled. */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
-@Tag("virtual-time")
 class FileSizeTest implements RecordingFiles.Listener {
 
     private static final TopicSpec<String, byte[]> SPEC =

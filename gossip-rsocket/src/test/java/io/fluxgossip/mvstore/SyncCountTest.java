@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Keeping the file small costs few syncs besides those that a topic's {@link Fsync} asks for. */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
-@Tag("virtual-time")
 class SyncCountTest implements RecordingFiles.Listener {
 
     private static final int SECONDS = SampleSize.of(30, 60);

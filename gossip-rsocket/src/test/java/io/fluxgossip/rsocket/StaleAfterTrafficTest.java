@@ -28,7 +28,6 @@ import reactor.core.publisher.Flux;
 
 /** A check of {@code staleAfter} costs a digest, however large and busy the topic is. */
 @Tag("slow")
-@Tag("virtual-time")
 class StaleAfterTrafficTest {
 
     private static final int KEYS = 100_000;

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** The cost of receipts from all members, in messages and in time. */
 @Tag("slow")
-@Tag("virtual-time")
 class ReceiptCostTest {
 
     private static final int NODES = 16;

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Commands write their tables into a page, and leave the rest of it as it is. */
 @Tag("slow")
-@Tag("virtual-time")
 class CostsCommandTest {
 
     private static final Path STRATEGIES = Path.of("../benchmarks/results/strategies.md");

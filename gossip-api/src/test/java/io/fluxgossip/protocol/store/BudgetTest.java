@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A delta under any budget is a prefix of the full delta, and the next delta continues where it ends. */
-@Tag("virtual-time")
 class BudgetTest {
 
     private static final long LATEST = Long.MAX_VALUE;

@@ -39,7 +39,6 @@ import reactor.core.publisher.Mono;
 
 /** Deploys each version of the guide's two recipes under writes and deletes, with one step back from each. */
 @Tag("slow")
-@Tag("virtual-time")
 class ChangingTypesTest {
 
     private static final int KEYS = 100;

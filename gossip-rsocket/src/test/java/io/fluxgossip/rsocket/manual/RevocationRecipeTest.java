@@ -31,7 +31,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** The recipe that revokes an API key on five instances. */
-@Tag("virtual-time")
 class RevocationRecipeTest {
 
     private static final String KEY = "key-1";

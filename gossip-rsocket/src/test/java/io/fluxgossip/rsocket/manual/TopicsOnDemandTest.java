@@ -20,7 +20,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The recipe for topics that requests open. */
-@Tag("virtual-time")
 class TopicsOnDemandTest {
 
     @AutoClose

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the reader accepts fields of later protocol versions, and the field order of other implementations. */
 @Tag("slow")
-@Tag("virtual-time")
 class UnknownFieldsTest {
 
     private static final int FRAMES = SampleSize.of(100, 500);
