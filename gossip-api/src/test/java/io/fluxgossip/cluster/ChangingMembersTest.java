@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Joins, departures and cuts cost little, and a cluster whose pairs are mostly unconnected still does its work. */
-@Tag("long")
+@Tag("slow")
 @Tag("virtual-time")
 class ChangingMembersTest {
 
@@ -158,6 +158,7 @@ class ChangingMembersTest {
 
     @ParameterizedTest
     @CsvSource({"10, 2", "10, 5", "36, 2", "36, 12"})
+    @Tag("long")
     void healedPartitionCausesNoSuspicionsWithinASide(int nodes, int lost) {
         start(nodes);
         List<MemberEvent> suspicions = suspicionsAmong(cutOff(lost, /* isSilent= */ false));

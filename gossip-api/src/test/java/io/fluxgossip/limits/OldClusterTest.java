@@ -38,7 +38,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /** Checks that bookkeeping ends, and that work follows what changes instead of what is held. */
-@Tag("long")
+@Tag("slow")
 @Tag("virtual-time")
 class OldClusterTest {
 
@@ -185,6 +185,7 @@ class OldClusterTest {
     }
 
     @Test
+    @Tag("long")
     void nodeThatCouldNotAskHowLongASenderIsGoneForgetsItWithTheOthers() {
         EventSpec<String> events = TopicSpec.events("events", Codec.utf8());
         cluster.topics(events).get(2).publish("last").subscribe();
@@ -238,6 +239,7 @@ class OldClusterTest {
     }
 
     @Test
+    @Tag("long")
     void additionsCostNoMoreAfter60RestartsThanAfterThree() {
         long[] young = bytesOfFirstAndFurtherAdditionsAfter(3);
         long[] old = bytesOfFirstAndFurtherAdditionsAfter(57);
