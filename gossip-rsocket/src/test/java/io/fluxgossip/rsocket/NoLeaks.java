@@ -39,7 +39,7 @@ public final class NoLeaks implements BeforeAllCallback {
             collect();
             PooledByteBufAllocator.DEFAULT.buffer(16).release();
         }
-        assertThat(LEAKS).isEmpty();
+        assertThat(LEAKS).as("leaked buffers").isEmpty();
     }
 
     /** Collects the garbage, and waits until the JVM has begun to enqueue the cleared references. */
