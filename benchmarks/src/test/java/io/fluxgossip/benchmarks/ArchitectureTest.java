@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  */
 @AnalyzeClasses(packages = "io.fluxgossip.benchmarks", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")
-@ArchTag("virtual-time")
 class ArchitectureTest {
 
     private static final String HERE = "io.fluxgossip.benchmarks.";

@@ -32,7 +32,6 @@ import java.util.TreeSet;
 @AnalyzeClasses(
         packages = "io.fluxgossip",
         importOptions = {ImportOption.DoNotIncludeTests.class})
-@ArchTag("virtual-time")
 class ClassDependenciesTest {
 
     private static final int MAX_CYCLE_SIZE = 2;
