@@ -36,6 +36,7 @@ import reactor.core.publisher.Flux;
 
 /** Kept events are few objects, and take their charged heap or less. Each case has a process of its own. */
 @Tag("long")
+@Tag("virtual-time")
 class EventHeapTest {
 
     private static final EventSpec<String> TICKS = TopicSpec.events("ticks", Codec.utf8());

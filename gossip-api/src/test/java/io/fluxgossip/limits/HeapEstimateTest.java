@@ -36,6 +36,7 @@ import reactor.core.scheduler.Schedulers;
  * Each collector is measured in a process of its own.
  */
 @Tag("long")
+@Tag("virtual-time")
 class HeapEstimateTest {
 
     private static final int SMALL_VALUES = 20_000;
