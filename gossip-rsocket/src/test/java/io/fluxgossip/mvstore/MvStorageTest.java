@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.storage.Storage;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -145,7 +146,9 @@ class MvStorageTest {
         Files.createDirectories(directory.resolve("web-0.mv.tempFile/in-the-way"));
         journal.close().block(LIMIT);
 
+        // Netty starts a thread when the event loops of an earlier test end. The store uses none of its threads.
         assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> !(thread instanceof FastThreadLocalThread))
                 .allMatch(thread -> thread.isDaemon() || threadsBefore.contains(thread));
         Storage.Journal reopened = open();
         assertThat(read(reopened)).hasSize(10);
