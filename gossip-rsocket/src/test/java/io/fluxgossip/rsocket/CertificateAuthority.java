@@ -37,11 +37,15 @@ public record CertificateAuthority(X509Bundle bundle) {
 
     /** Issues a key and a certificate for this name that is valid until {@code end}. */
     X509Bundle issue(String name, Instant end) {
+        return issue(name, Instant.now().minus(LONG), end);
+    }
+
+    X509Bundle issue(String name, Instant start, Instant end) {
         CertificateBuilder builder = new CertificateBuilder()
                 .ecp256()
                 .subject("CN=leaf")
                 .addSanDnsName(name)
-                .notBefore(Instant.now().minus(LONG))
+                .notBefore(start)
                 .notAfter(end);
         return built(() -> builder.buildIssuedBy(bundle));
     }

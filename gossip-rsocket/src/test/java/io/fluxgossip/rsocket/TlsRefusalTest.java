@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,12 +13,15 @@ import io.fluxgossip.model.Address;
 import io.fluxgossip.rsocket.tls.Tls;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -145,6 +149,7 @@ class TlsRefusalTest {
 
             assertThat(connections).hasValueGreaterThan(1);
             assertThat(log.all()).noneMatch(line -> line.contains("optionalEncryption"));
+            assertThat(log.count("refused: connection to")).isZero();
         } finally {
             cutting.disposeNow(Cluster.LIMIT);
         }
@@ -163,6 +168,53 @@ class TlsRefusalTest {
         X509Bundle expired = authority.issue("b", Instant.now().minus(Duration.ofDays(1)));
         assertRefused(version, expired.toKeyManagerFactory().getKeyManagers());
         log.await("connection from", "the certificate has expired");
+    }
+
+    @Test
+    void aClientWhoseCertificateIsNotValidYetIsRefused() throws Exception {
+        Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+        X509Bundle early = authority.issue("b", tomorrow, tomorrow.plus(Duration.ofDays(1)));
+        assertRefused("TLSv1.3", early.toKeyManagerFactory().getKeyManagers());
+        log.await("connection from", "the certificate is not valid yet");
+    }
+
+    /** A client of OpenSSL does not encrypt an alert before it has sent its own handshake. */
+    @Test
+    void unencryptedAlertOfAClientIsNamed() throws Exception {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        byte[] unknownAuthority = {21, 3, 3, 0, 2, 2, 48};
+        try (Socket socket = new Socket(node.address().host(), node.address().port())) {
+            socket.getOutputStream().write(hello.put(unknownAuthority).array(), 0, hello.position());
+
+            log.await("connection from", "the peer refuses the certificate", "(alert unknown_ca)");
+        }
+    }
+
+    @Test
+    void serverOfAnotherProtocolIsNamed() {
+        dialServerThatAnswers("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8), "it answers in another protocol");
+    }
+
+    @Test
+    void overloadedServerIsNamed() {
+        byte[] internalError = {21, 3, 3, 0, 2, 2, 80};
+        dialServerThatAnswers(internalError, "the peer cannot take a TLS handshake at the moment");
+    }
+
+    private void dialServerThatAnswers(byte[] answer, String expectedReason) {
+        DisposableServer server = TcpServer.create()
+                .host("127.0.0.1")
+                .handle((in, out) -> out.sendByteArray(in.receive().map(_ -> answer)))
+                .bindNow(Cluster.LIMIT);
+        try {
+            intruder(spec -> spec.tls(authority.tls("b")).seeds(Seeds.fixed("127.0.0.1:" + server.port())));
+            log.await("connection to", expectedReason);
+        } finally {
+            server.disposeNow(Cluster.LIMIT);
+        }
     }
 
     /**

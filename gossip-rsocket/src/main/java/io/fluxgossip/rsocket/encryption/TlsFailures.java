@@ -21,10 +21,10 @@ final class TlsFailures extends ChannelDuplexHandler {
      */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (TlsErrorText.isTlsError(cause)) {
-            onRefused.accept(TlsErrorText.of(cause));
-        } else {
+        if (!TlsErrorText.isTlsError(cause)) {
             context.fireExceptionCaught(cause);
+        } else if (!TlsErrorText.isAborted(cause)) {
+            onRefused.accept(TlsErrorText.of(cause));
         }
     }
 
