@@ -2,6 +2,7 @@ package io.fluxgossip.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.EventSpec;
@@ -37,11 +38,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -106,6 +111,33 @@ class WriteOrderStormTest {
     @MethodSource("delaysAndEnds")
     void writesAreStoredInTheirOrder(Delay delay, End end) {
         StormSeeds.each("order of writes", 250, List.of(Check.values()), seed -> new Run(delay, seed).check(end));
+    }
+
+    /** The node cannot advance its timers, so it gives up the handover after a second of real time. */
+    @Test
+    @Tag("slow")
+    void closeAppliesAWriteThatWaitsForASlowThread() {
+        AtomicLong delayMillis = new AtomicLong(1_500);
+        Executor late = task -> CompletableFuture.delayedExecutor(delayMillis.get(), TimeUnit.MILLISECONDS)
+                .execute(task);
+        GossipNode node = NodeSpec.of("test", "n")
+                .strict()
+                .seeds(Seeds.fixed("elsewhere:1"))
+                .timers(VirtualTimeScheduler.create())
+                .storage(new MemoryStorage(1))
+                .delivery(Schedulers.fromExecutor(late))
+                .start(new NoNetwork())
+                .blockOptional(LIMIT)
+                .orElseThrow();
+        Topic<String, String> topic = node.topic(VALUES);
+        CompletableFuture<?> write = topic.put("k", "accepted").toFuture();
+        topic.changes().contextWrite(GossipNode.INLINE).ofType(Change.Put.class).subscribe(_ -> delayMillis.set(0));
+        assertThat(topic.get("k")).as("the write waits for the check").isNull();
+
+        node.close();
+
+        assertThat(write).succeedsWithin(LIMIT);
+        assertThat(topic.get("k")).isEqualTo("accepted");
     }
 
     private static final class Run {
