@@ -11,6 +11,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.rsocket.RSocketGossip;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -31,7 +32,7 @@ class WriteData {
     }
 
     public static void main(String... args) throws Exception {
-        Path directory = Path.of(args[0]);
+        Path directory = Files.createTempDirectory("stores");
         GossipNode first = start(directory, "n1", Seeds.none());
         GossipNode second = start(directory, "n2", Seeds.fixed(first.address().toString()));
         second.topic(plain()).ready().block(LIMIT);
@@ -41,6 +42,8 @@ class WriteData {
         for (GossipNode node : new GossipNode[] {first, second}) {
             node.dispose();
             node.onDispose().block(LIMIT);
+            String name = node.id().name();
+            Files.copy(directory.resolve(name).resolve(name + ".mv"), Path.of(args[0], name + ".mv"));
         }
         System.exit(0);
     }
@@ -49,7 +52,7 @@ class WriteData {
         GossipNode node = RSocketGossip.cluster("released")
                 .name(name)
                 .seeds(seeds)
-                .node(spec -> spec.storage(MvStorage.in(directory)))
+                .node(spec -> spec.storage(MvStorage.in(directory.resolve(name))))
                 .startNow(LIMIT);
         node.topic(plain());
         node.topic(TopicSpec.counter("hits", Codec.utf8()).durable());

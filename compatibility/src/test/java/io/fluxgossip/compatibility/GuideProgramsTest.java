@@ -47,8 +47,7 @@ class GuideProgramsTest {
     @NeedsRelease
     @Tag("api-and-data")
     void programOfReleasePrintsWhatItsPageShows(String programAndOutput, @TempDir Path directory) throws IOException {
-        // One program rounds a count of messages, which is 239 in the release and 252 in this build.
-        assertPrintsWhatPageShows(programAndOutput.replace("0.2 messages per", "0.3 messages per"), directory);
+        assertPrintsWhatPageShows(programAndOutput, directory);
     }
 
     private static void assertPrintsWhatPageShows(String page, Path directory) throws IOException {

@@ -235,7 +235,7 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"c2d4ab5, 35", "76dcdc2, 38", "934a51c7, 35", "2393e460, 36", "c96251be, 37"})
+    @CsvSource({"c2d4ab5, 35", "76dcdc2, 38", "934a51c7, 35", "2393e460, 36", "c96251be, 37", "eb91f93c, 37"})
     @Tag("long")
     @Tag("api-and-data")
     void aRecordingIsReplayed(String version, int events) {

@@ -51,23 +51,19 @@ class FrameRoundTripTest {
     }
 
     @Test
-    void retiredOriginsAreSentByOriginAsOlderVersionsRequireAndReadOldestFirst() throws IOException {
-        List<Run> oldestFirst = Stream.of("b", "c", "a")
+    void retiredOriginsWithPlacesAreReadOldestFirst() throws IOException {
+        Proto.Envelope.Builder envelope =
+                Proto.Envelope.parseFrom(Wire.bytes(proofWithRetired("a", "b", "c"))).toBuilder();
+        envelope.getAnswerBuilder().getResponsesBuilder(0).getProofBuilder().addAllRetirementPlaces(List.of(3, 1, 2));
+
+        assertThat(Wire.frame(envelope.build().toByteArray())).isEqualTo(proofWithRetired("b", "c", "a"));
+    }
+
+    private static Frame proofWithRetired(String... names) {
+        List<Run> retired = Stream.of(names)
                 .map(name -> new Run(new NodeId(name, 1), 0, 5, List.of()))
                 .toList();
-        Frame frame =
-                new Frame.Tell(new Message.Answer(List.of(new DigestResponse.Proof("t", Delta.EMPTY, oldestFirst))));
-
-        byte[] bytes = Wire.bytes(frame);
-
-        assertThat(Proto.Envelope.parseFrom(bytes)
-                        .getAnswer()
-                        .getResponses(0)
-                        .getProof()
-                        .getRetiredList())
-                .map(Proto.Run::getName)
-                .containsExactly("a", "b", "c");
-        assertThat(Wire.frame(bytes)).isEqualTo(frame);
+        return new Frame.Tell(new Message.Answer(List.of(new DigestResponse.Proof("t", Delta.EMPTY, retired))));
     }
 
     /** The reader's array still holds the rest of the whole frame, which would complete the truncated one. */

@@ -163,6 +163,23 @@ class ClusterEventsTest {
         }
     }
 
+    @ClusterEvent
+    static final class WithoutTopic extends ApplicationEvent {
+        WithoutTopic() {
+            super("shop");
+        }
+    }
+
+    @Test
+    void aMarkedApplicationEventWithoutATopicIsReported() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            instance(cluster.node("n1"))
+                    .run(shop -> assertThatThrownBy(() -> shop.publishEvent(new WithoutTopic()))
+                            .hasMessageContaining("there is no EventSpec bean for")
+                            .hasMessageContaining("WithoutTopic"));
+        }
+    }
+
     /** An event that extends {@code ApplicationEvent}. */
     @ClusterEvent
     @JsonIgnoreProperties({"source", "timestamp"})
