@@ -281,7 +281,7 @@ final class DurableTopics {
                             null,
                             failure -> LOG.warn(
                                     "{}: the refilled topics cannot be stored: {}",
-                                    loop.id().name(),
+                                    loop.id(),
                                     StorageException.reasonOf(failure)));
         }
     }

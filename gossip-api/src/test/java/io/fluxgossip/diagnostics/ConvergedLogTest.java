@@ -41,7 +41,7 @@ class ConvergedLogTest {
             topics.forEach(topic -> topic.put("k", "v", Put.heldBy(Ack.majority(), ofSeconds(1)))
                     .subscribe());
             cluster.advance(ofSeconds(2));
-            assertThat(log.count("n1: 2 members count as a majority", "3 of 5", "Ack.of(3)"))
+            assertThat(log.count("n1@", "2 members count as a majority", "3 of 5", "Ack.of(3)"))
                     .isEqualTo(1);
         }
     }

@@ -121,7 +121,7 @@ class LogLevelsTest {
         assertThat(log.warnings())
                 .satisfiesExactlyInAnyOrder(
                         line -> assertThat(line).contains("cannot connect to nowhere:1"),
-                        line -> assertThat(line).contains("late is not ready", "fluxgossip.expected-members"));
+                        line -> assertThat(line).contains("late@", " is not ready", "fluxgossip.expected-members"));
     }
 
     @ParameterizedTest
@@ -147,7 +147,7 @@ class LogLevelsTest {
         assertThat(log.warnings())
                 .singleElement()
                 .asString()
-                .contains("n2 takes the last copy of topic 'flags'", "1 keys");
+                .contains("n2@", " takes the last copy of topic 'flags'", "1 keys");
     }
 
     @Test

@@ -263,7 +263,7 @@ class LastCopyTest {
                     cluster, orders.remove("17").then(cluster.node("deleting").leave(ofSeconds(10))));
 
             assertThat(held.containsKey("17")).isEqualTo(isCutOff);
-            assertThat(log.count("deleting: no holder has confirmed the deletes in topic 'orders'"))
+            assertThat(log.count("deleting@", "no holder has confirmed the deletes in topic 'orders'"))
                     .isEqualTo(isCutOff ? 1 : 0);
         }
     }

@@ -58,9 +58,7 @@ class StartAndStopLogTest {
     }
 
     private List<String> lines(String part) {
-        return log.linesOfThisThread().stream()
-                .filter(line -> line.contains(part))
-                .toList();
+        return log.all().stream().filter(line -> line.contains(part)).toList();
     }
 
     @Test
@@ -73,7 +71,8 @@ class StartAndStopLogTest {
         cluster.advance(ofSeconds(15));
         List.of("new", "n1", "n2", "n3").forEach(name -> leave(name, ofSeconds(1)));
 
-        assertThat(lines("new: topic 'counters' is ready"))
+        assertThat(lines("topic 'counters' is ready"))
+                .filteredOn(line -> line.startsWith("new@"))
                 .singleElement()
                 .asString()
                 .contains(" 5 keys");

@@ -228,7 +228,7 @@ class NewNodesTest {
     }
 
     private static List<String> warningsOfNewCluster(LogLines log) {
-        return log.linesOfThisThread().stream()
+        return log.all().stream()
                 .filter(line -> line.contains("no member has answered at the seeds"))
                 .toList();
     }

@@ -212,7 +212,7 @@ class OrderedTopicTest {
             cluster.node("n2").topic(PLAIN);
             cluster.advance(ofSeconds(30));
 
-            assertThat(log.linesOfThisThread())
+            assertThat(log.all())
                     .filteredOn(line -> line.contains("'board' is not ordered on n2"))
                     .hasSize(1);
         }

@@ -1,6 +1,7 @@
 package io.fluxgossip.rsocket;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.model.NodeId;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
@@ -35,7 +36,7 @@ final class PacketLossDetector {
      *
      * @param peer describes the connection in the warning
      */
-    static void watch(Connection socket, Object peer) {
+    static void watch(Connection socket, NodeId self, Object peer) {
         if (socket.channel() instanceof EpollSocketChannel channel) {
             Flux.interval(INTERVAL, Schedulers.fromExecutor(channel.eventLoop()))
                     .filter(tick -> losesOutgoingPackets(channel))
@@ -43,8 +44,9 @@ final class PacketLossDetector {
                     .takeUntilOther(socket.onDispose())
                     .subscribe(
                             tick -> LOG.warn(
-                                    "messages from {} arrive, but it does not receive those of this node. Large packets"
-                                            + " may be lost on the way: compare the MTU of the networks",
+                                    "{}: messages from {} arrive, but it does not receive those of this node."
+                                            + " Large packets may be lost on the way: compare the MTU of the networks",
+                                    self,
                                     peer),
                             failure -> LOG.debug("lost packets of {} are no longer detected: {}", peer, failure));
         }

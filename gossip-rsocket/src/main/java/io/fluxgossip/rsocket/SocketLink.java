@@ -207,7 +207,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     private void onEstablished(Hello hello) {
         handshakeState.done(hello, this, host);
         newcomerSlot.dispose();
-        PacketLossDetector.watch(socket, this);
+        PacketLossDetector.watch(socket, host.id(), this);
     }
 
     /**

@@ -125,10 +125,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             try {
                 while (!ready.await(CHECK_MILLIS, TimeUnit.MILLISECONDS) && !isClosing) {
                     if (isTestThatNeedsNoCluster() && internals.isWaitingForFailedSeeds()) {
-                        LOG.info(
-                                "{}: the test starts without its seeds; {}=true waits for them",
-                                node.id().name(),
-                                PROPERTY);
+                        LOG.info("{}: the test starts without its seeds; {}=true waits for them", node.id(), PROPERTY);
                         return;
                     }
                     internals.fetchOf(topics).onErrorComplete().subscribe(answer -> fetch = answer);
@@ -136,7 +133,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                     if (reason.isPresent()) {
                         LOG.warn(
                                 "{}: the application starts although its topics are not ready, since {}",
-                                node.id().name(),
+                                node.id(),
                                 reason.get());
                         return;
                     }
@@ -182,7 +179,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                 loggedNanos = now;
                 LOG.info(
                         "{}: the start waits for the topics {}: {}",
-                        node.id().name(),
+                        node.id(),
                         current.waiting(),
                         hasMembers ? fetchedEntries + " entries so far" : "no other member has been found yet");
             }

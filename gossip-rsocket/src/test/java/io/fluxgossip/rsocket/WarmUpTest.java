@@ -21,10 +21,10 @@ class WarmUpTest {
         int meters = Metrics.globalRegistry.getMeters().size();
         try (LogLines log = LogLines.ofAllLevels()) {
             WarmUp.run();
-            assertThat(log.linesOfThisThread()).isEmpty();
+            assertThat(log.all()).isEmpty();
 
             SimulatedCluster.of(1, 1).close();
-            assertThat(log.linesOfThisThread()).as("other nodes log as before").isNotEmpty();
+            assertThat(log.all()).as("other nodes log as before").isNotEmpty();
         }
         assertThat(Metrics.globalRegistry.getMeters()).hasSize(meters);
     }

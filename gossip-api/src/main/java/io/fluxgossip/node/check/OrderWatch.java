@@ -134,7 +134,7 @@ public final class OrderWatch {
             if (watched != null && watched.asked.add(holder.id()) && !info.isOrdered()) {
                 LOG.warn(
                         "{}: topic '{}' is not ordered on {}, so readers may see a part of a step. Open it with ordered() on all nodes",
-                        loop.id().name(),
+                        loop.id(),
                         info.name(),
                         holder.name());
             }

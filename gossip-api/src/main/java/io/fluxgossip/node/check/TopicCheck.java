@@ -270,7 +270,7 @@ final class TopicCheck {
     /** Logs a fault once, and keeps its reason of health up to date. */
     private void report(@Nullable String reason) {
         if (reason != null && !isReported) {
-            LOG.warn("{}: {}", loop.id().name(), reason);
+            LOG.warn("{}: {}", loop.id(), reason);
         }
         if (reason != null || isReported) {
             node.health.setRemark("entries of " + topic.name(), reason);

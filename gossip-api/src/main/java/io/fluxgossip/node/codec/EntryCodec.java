@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -67,14 +66,13 @@ public final class EntryCodec<K, V> {
      * Creates the codec of an open topic.
      *
      * @param store the entries that readers see
-     * @param clockMillis provides the time by which the rate of log lines is limited
      */
     @SuppressWarnings("unchecked") // a spec has the parts of its own types
-    public EntryCodec(TopicSpec<K, V> spec, Store store, LongSupplier clockMillis) {
+    public EntryCodec(TopicSpec<K, V> spec, Store store, RefusalLog log) {
         this.topic = spec.name();
         this.store = store;
         this.parts = Access.parts(spec, SpecParts.class);
-        this.log = new RefusalLog(clockMillis);
+        this.log = log;
         this.valueDecoder =
                 store instanceof MergedStore merged && parts.values() instanceof MergedCodecs.Elements<?> sets
                         ? (Codec<V>) new LargeSetCodec<>(sets, merged.largeSets())

@@ -388,9 +388,7 @@ public final class EventLog {
         assert loop.isWithin();
         whyTooSlow(codec.topic(), codec.parts(), mode)
                 .ifPresent(reason -> LOG.warn(
-                        "{}: members may miss its events after a switch of the cluster: {}",
-                        loop.id().name(),
-                        reason));
+                        "{}: members may miss its events after a switch of the cluster: {}", loop.id(), reason));
     }
 
     /** Completes the streams of events, after their subscribers have received the remaining ones. */

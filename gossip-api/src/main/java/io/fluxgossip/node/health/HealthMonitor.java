@@ -158,7 +158,7 @@ public final class HealthMonitor {
         }
         String reason = "topic '" + topic + "' is not ready: " + obstacle;
         if (incompleteTopics.put(topic, reason) == null) {
-            LOG.warn("{}: {}", loop.id().name(), reason);
+            LOG.warn("{}: {}", loop.id(), reason);
         }
     }
 

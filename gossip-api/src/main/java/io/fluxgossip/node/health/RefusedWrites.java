@@ -49,7 +49,7 @@ public final class RefusedWrites {
             nextWarningMillis = loop.now() + WARNING_PAUSE_MILLIS;
             LOG.warn(
                     "{}: topic '{}' has refused a write, since its limit is {}; {} refused so far",
-                    loop.id().name(),
+                    loop.id(),
                     topic,
                     capacity.describe(limit),
                     count);

@@ -295,10 +295,7 @@ public final class JournalWriter {
         hasRoom = journal.hasRoom();
         if (hasRoom != hadRoom) {
             if (hadRoom) {
-                LOG.warn(
-                        "{}: the disk is full, so topic '{}' accepts only deletes",
-                        loop.id().name(),
-                        topic);
+                LOG.warn("{}: the disk is full, so topic '{}' accepts only deletes", loop.id(), topic);
             }
             reportHealth();
         }
@@ -583,7 +580,7 @@ public final class JournalWriter {
     private void onNotDeleted(Generation complete, Throwable cause) {
         LOG.warn(
                 "{}: old records of topic '{}' cannot be deleted; retrying in {} ms: {}",
-                loop.id().name(),
+                loop.id(),
                 topic,
                 RETRY_MILLIS,
                 StorageException.reasonOf(cause));
@@ -620,7 +617,7 @@ public final class JournalWriter {
         nextCopyMillis = loop.now() + RETRY_MILLIS;
         LOG.warn(
                 "{}: a new copy of topic '{}' cannot be stored, so it accepts only deletes until an attempt in {} ms succeeds: {}",
-                loop.id().name(),
+                loop.id(),
                 topic,
                 RETRY_MILLIS,
                 StorageException.reasonOf(cause));
@@ -643,7 +640,7 @@ public final class JournalWriter {
     private void fail(Throwable cause, String outlook) {
         LOG.warn(
                 "{}: topic '{}' cannot be stored, and accepts only deletes {}: {}",
-                loop.id().name(),
+                loop.id(),
                 topic,
                 outlook,
                 StorageException.reasonOf(cause));

@@ -110,7 +110,7 @@ public final class StoredTopics {
                 failure -> LOG.warn(
                         "{}: topic '{}' could not be read from the disk as a whole, and is fetched from the"
                                 + " others. Its records stay until the next start: {}",
-                        loop.id().name(),
+                        loop.id(),
                         topic,
                         GossipException.reasonOf(failure)));
     }
@@ -120,7 +120,7 @@ public final class StoredTopics {
             LOG.warn(
                     "{}: topic '{}' cannot be read from the disk, and is not ready until it can or another member"
                             + " joins: {}",
-                    loop.id().name(),
+                    loop.id(),
                     topic,
                     GossipException.reasonOf(failure));
             content.failedReading().complete();
@@ -184,7 +184,7 @@ public final class StoredTopics {
             LOG.info(
                     "{}: the disk has {} topics that this node has not opened for {} minutes; their content is"
                             + " released from memory, and GossipNode.dropTopic deletes it: {}",
-                    loop.id().name(),
+                    loop.id(),
                     released.size(),
                     CACHE_MILLIS / 60_000,
                     released);

@@ -1,6 +1,7 @@
 package io.fluxgossip.node.loop;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.internal.Names;
 import java.util.function.LongSupplier;
 import reactor.util.Logger;
@@ -16,8 +17,8 @@ public final class RefusalLog {
 
     private final ThrottledLog throttledLog;
 
-    public RefusalLog(LongSupplier clockMillis) {
-        this.throttledLog = new ThrottledLog(clockMillis, line -> LOG.warn("{}", line));
+    public RefusalLog(NodeId node, LongSupplier clockMillis) {
+        this.throttledLog = new ThrottledLog(clockMillis, line -> LOG.warn("{} {}", node, line));
     }
 
     public void logRefusal(String reason) {

@@ -53,6 +53,6 @@ final class MemberLog {
 
     private String describe(Member member, String event) {
         String at = member.address().isEmpty() ? "" : " at " + member.address();
-        return self.name() + ": " + member.name() + at + " " + event;
+        return self + ": " + member.name() + at + " " + event;
     }
 }

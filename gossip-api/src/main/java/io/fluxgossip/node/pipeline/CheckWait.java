@@ -63,7 +63,7 @@ final class CheckWait {
     private void onDeadline() {
         LOG.warn(
                 "{}: writes have waited {} s for the check of their topics (strict), and are applied without it",
-                loop.id().name(),
+                loop.id(),
                 MAX_SECONDS);
         endOfAllWaits.complete();
     }

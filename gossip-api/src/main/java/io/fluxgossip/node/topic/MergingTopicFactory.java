@@ -38,9 +38,8 @@ public final class MergingTopicFactory {
         }
         boolean mayWrite =
                 !settings.isObserver() && settings.config().access(loop.id(), spec.name()) == Rights.Access.WRITE;
-        RefusalLog log = new RefusalLog(loop::now);
-        ThrottledLog warnings =
-                new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), line));
+        RefusalLog log = new RefusalLog(loop.id(), loop::now);
+        ThrottledLog warnings = new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id(), line));
         return new MergedTopic(
                 merging,
                 spec.config(),

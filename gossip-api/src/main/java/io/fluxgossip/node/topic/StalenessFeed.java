@@ -320,9 +320,9 @@ public final class StalenessFeed {
                 .orElse(null);
         health.setRemark("staleness of " + topic, reason);
         if (reason != null && !isReportedStale) {
-            LOG.warn("{}: {}", loop.id().name(), reason);
+            LOG.warn("{}: {}", loop.id(), reason);
         } else if (reason == null && isReportedStale) {
-            LOG.info("{}: topic '{}' is no longer reported as stale", loop.id().name(), topic);
+            LOG.info("{}: topic '{}' is no longer reported as stale", loop.id(), topic);
         }
         isReportedStale = reason != null;
     }

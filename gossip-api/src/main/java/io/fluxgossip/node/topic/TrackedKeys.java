@@ -85,7 +85,7 @@ final class TrackedKeys {
                 LOG.warn(
                         "{}: a tracked value of topic '{}' stays for ever, since a put has taken its owner away. Change"
                                 + " tracked values with update, on the node that tracks them",
-                        loop.id().name(),
+                        loop.id(),
                         topic);
             }
         }

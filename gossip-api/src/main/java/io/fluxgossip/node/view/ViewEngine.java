@@ -403,7 +403,7 @@ public final class ViewEngine {
         final void fail(Throwable fault) {
             String reason = String.valueOf(fault.getMessage());
             if (!reason.equals(loggedFailures.put(identity, reason))) {
-                log.write(reason, line -> LOG.warn(loop.id().name() + ": a view has failed: " + line, fault));
+                log.write(reason, line -> LOG.warn(loop.id() + ": a view has failed: " + line, fault));
             }
             end(fault);
         }
