@@ -16,7 +16,8 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.To;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
-import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.OverloadedException;
+import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
@@ -40,6 +41,12 @@ final class EventChecker implements Checker {
 
     /** Time in which a node decides whether its clock was set or it was suspended. */
     private static final int CLOCK_REVIEW = 10_000;
+
+    /** Size of a payload with its key and its recipients. */
+    private static final int MAX_EVENT_BYTES = 32;
+
+    /** Time for which an event waits for room. */
+    private static final int WAIT_FOR_ROOM = 30_000;
 
     private final World world;
     private final int keep;
@@ -106,7 +113,7 @@ final class EventChecker implements Checker {
     public void open(Instance instance) {
         if (world.shouldOpen(instance, NAME)) {
             EventSpec<String> spec = TopicSpec.events(NAME, Codec.utf8()).keep(ofMillis(keep));
-            spec = isSmall ? spec.maxBytes(1_000 + world.plan.choose("bytes of events", 7_000)) : spec;
+            spec = isSmall ? spec.maxBytes(smallBytes()) : spec;
             Sender sender = new Sender(instance, instance.node.topic(world.configure(spec, instance)));
             int packFrom = world.plan.has(Feature.UNPACKED_EVENTS) ? Integer.MAX_VALUE : 1;
             Internals.replicaOf(sender.topic).packedEvents().setThreshold(packFrom);
@@ -115,6 +122,20 @@ final class EventChecker implements Checker {
             instance.topics.put(NAME, sender.topic);
             subscriptions.add(new Subscription(sender, Stream.PLAIN));
         }
+    }
+
+    private int smallBytes() {
+        return 1_000 + world.plan.choose("bytes of events", 7_000);
+    }
+
+    /** Whether the events that were kept at some moment since that time may have filled a small topic. */
+    private boolean mayHaveBeenFull(long since) {
+        long keptSince = since - keep - world.delays;
+        long kept = senders.stream()
+                .flatMap(sender -> sender.sent.stream())
+                .filter(event -> event.at >= keptSince)
+                .count();
+        return isSmall && (kept + 1) * MAX_EVENT_BYTES > smallBytes() * 7L / 8;
     }
 
     @Override
@@ -175,8 +196,10 @@ final class EventChecker implements Checker {
     }
 
     private void onFailure(Sender sender, Throwable error) {
-        boolean isExpected =
-                !sender.isOpen() || EVENTS_DO_NOT_FIT.appliesIf(isSmall && error instanceof GossipException);
+        boolean isExpected = !sender.isOpen()
+                || EVENTS_DO_NOT_FIT.appliesIf(
+                        (error instanceof WriteRefusedException || error instanceof OverloadedException)
+                                && mayHaveBeenFull(world.now() - WAIT_FOR_ROOM));
         world.check(isExpected, Check.EVENTS_PUBLISH_FAILS, error::toString);
     }
 
@@ -316,11 +339,21 @@ final class EventChecker implements Checker {
                             subscription.stream == Stream.SLOW && oldest.at <= world.now() - keep + World.TICK)
                     || EVENTS_END_WITH_THEIR_SENDER.appliesIf(
                             sender.instance.countsAsCrashed() || sender.closedAt < world.disturbedAt + World.SPREAD)
-                    || EVENTS_EXPIRE_AT_A_CLOCK_JUMP.appliesIf(world.clockJumps > 0)
-                    || EVENTS_DO_NOT_FIT.appliesIf(isSmall || world.plan.has(Feature.BUDGETS))
+                    || EVENTS_EXPIRE_AT_A_CLOCK_JUMP.appliesIf(hasClockAdvancedWhileKept(oldest))
+                    || EVENTS_DO_NOT_FIT.appliesIf(mayHaveBeenFull(oldest.at) || wasHeapFullSince(oldest))
                     || SUBSCRIBER_WAS_DISCONNECTED.appliesIf(wasDisconnected(oldest))
                     || EVENT_PRECEDES_THE_SUBSCRIPTION.appliesIf(firstCountable() < earlier);
             check(hasReason, Check.EVENTS_MISSED_WITHOUT_A_REASON);
+        }
+
+        private boolean hasClockAdvancedWhileKept(Sent event) {
+            return List.of(instance, sender.instance).stream()
+                    .flatMap(node -> node.clockAdvancedAt.stream())
+                    .anyMatch(at -> at >= event.at && at <= event.at + keep + world.delays);
+        }
+
+        private boolean wasHeapFullSince(Sent event) {
+            return instance.isHeapFull() || Math.max(instance.heapFullAt, sender.instance.heapFullAt) >= event.at;
         }
 
         /** Whether the node may have been kept from an event. The world records only the absences of members. */

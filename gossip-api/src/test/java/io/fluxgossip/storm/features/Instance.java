@@ -7,8 +7,10 @@ import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,12 @@ final class Instance {
 
     /** The members that this node lists, each with the time since which it has done so without a break. */
     final Map<NodeId, Long> listedSince = new HashMap<>();
+
+    /** The last time at which this node has begun or ceased to take each member for suspected or failed. */
+    final Map<NodeId, Long> doubtedAt = new HashMap<>();
+
+    /** The times at which the clock of this node has jumped forward. */
+    final List<Long> clockAdvancedAt = new ArrayList<>();
 
     long pausedUntil = -1;
     long clockAhead;
@@ -41,6 +49,9 @@ final class Instance {
 
     /** The last time at which the node was paused, or its disk was full or slow. */
     long diskStalledAt;
+
+    /** The last time at which the heap budget of the node was nearly used up. */
+    long heapFullAt = Long.MIN_VALUE;
 
     private final MeterRegistry meters;
 
@@ -77,6 +88,11 @@ final class Instance {
     boolean suspects(Instance other) {
         return node.currentMembers().stream()
                 .anyMatch(member -> member.id().equals(other.node.id()) && member.state() == MemberStatus.SUSPECTED);
+    }
+
+    /** Whether this node has taken the other one for suspected or failed at some moment since that time. */
+    boolean hasDoubted(Instance other, long since) {
+        return suspects(other) || doubtedAt.getOrDefault(other.node.id().life(), Long.MIN_VALUE) >= since;
     }
 
     boolean isHeapFull() {

@@ -46,8 +46,10 @@ final class OrderChecker implements Checker {
     /** The instances that run the mirror. */
     private final Set<Instance> mirroring = new HashSet<>();
 
+    /** The revisions that were written while two instances ran the mirror, or that were current when they began to. */
+    private final Set<Integer> contested = new HashSet<>();
+
     private int mirrorStarts;
-    private boolean hasHadTwoMirrors;
 
     /** The topics of one instance, and the states that its own rows have had. */
     private static final class Writer {
@@ -168,16 +170,23 @@ final class OrderChecker implements Checker {
     private Mono<Void> mirror(Instance instance, Topic<String, String> board, Mono<Void> stop) {
         int start = ++mirrorStarts;
         world.log("  the board is mirrored by " + instance);
-        hasHadTwoMirrors |= mirroring.stream().anyMatch(Instance::isUp);
         mirroring.add(instance);
+        markIfContested();
         Flux<Map<String, String>> polls = Flux.interval(ofSeconds(0), ofSeconds(1), world.cluster.scheduler())
                 .onBackpressureDrop()
                 .filter(poll -> poll == 0 || !world.areFaultsOver())
                 .map(_ -> {
                     readBy.add(start);
+                    markIfContested();
                     return table(readBy.size() - 1);
                 });
         return board.mirrorMaps(polls.takeUntilOther(stop)).doFinally(_ -> mirroring.remove(instance));
+    }
+
+    private void markIfContested() {
+        if (mirroring.stream().filter(Instance::isUp).count() > 1) {
+            contested.add(readBy.size() - 1);
+        }
     }
 
     /** Returns a revision of the table. Each value is its number, and it lacks other keys than the one before. */
@@ -201,7 +210,9 @@ final class OrderChecker implements Checker {
                                 state.entrySet().containsAll(table(revision).entrySet()))
                 && revisions.stream().map(readBy::get).distinct().count() == revisions.size();
         world.check(
-                isWhole || TWO_MIRRORS_HAVE_RUN.appliesIf(hasHadTwoMirrors) || wasAwayTooLong(),
+                isWhole
+                        || TWO_MIRRORS_HAVE_RUN.appliesIf(revisions.stream().anyMatch(contested::contains))
+                        || wasAwayTooLong(),
                 Check.ORDER_TORN_MIRROR,
                 () -> reader + " has " + new TreeMap<>(state));
     }

@@ -331,7 +331,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
      */
     private void onReady(Instance instance, Map<Instance, List<Write>> before, List<Instance> established) {
         ready.add(instance);
-        boolean areAllReachable = world.disturbedAt < Objects.requireNonNull(openedAt.get(instance)) - World.SPREAD;
+        long since = Objects.requireNonNull(openedAt.get(instance));
         if (!instance.isUp()) {
             return;
         }
@@ -340,8 +340,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     || (established.contains(member) && !instance.listedSince.isEmpty());
             boolean hasLeft = member.isLeaving && !instance.hasListed(member, world.now());
             boolean counts = member.isUp() && !hasLeft && isKnown;
+            boolean isUnreachable = instance.hasDoubted(member, since)
+                    || (!instance.hasListed(member, world.now()) && world.wereApart(instance, member, since));
             BooleanSupplier isExempt = () -> READY_WITHOUT_AN_UNKNOWN_OR_DEPARTED_MEMBER.appliesIf(!counts)
-                    || READY_AMONG_UNREACHABLE_MEMBERS.appliesIf(!areAllReachable)
+                    || READY_AMONG_UNREACHABLE_MEMBERS.appliesIf(isUnreachable)
                     || READY_WITHOUT_ROOM.appliesIf(isPartial(instance)
                             || Stream.of(instance, member).noneMatch(one -> hasRoom(one) && !isFull(one)));
             held.forEach(write -> expect(instance, write, Check.READY_WITHOUT_A_WRITE, isExempt));

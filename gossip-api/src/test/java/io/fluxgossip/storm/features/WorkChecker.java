@@ -292,9 +292,16 @@ final class WorkChecker implements Checker {
                 others.stream()
                         .allMatch(other ->
                                 MAJORITY_HOLDER_IS_PAUSED.appliesIf(wasPausedLately(other) || wasPausedLately(start))
-                                        || MAJORITY_WORK_IS_SLOW_TO_STOP.appliesIf(other.stoppedAt >= 0)),
+                                        || MAJORITY_WORK_IS_SLOW_TO_STOP.appliesIf(isStoppingSlowly(other))),
                 Check.WORK_RUNS_TWICE_DESPITE_A_MAJORITY,
                 () -> start + " while " + others);
+    }
+
+    /** Whether work that does not end at its stop signal has received it, and has not used up its time since. */
+    private boolean isStoppingSlowly(Start start) {
+        return !start.row.equals(SINGLETON)
+                && Behaviour.of(start.value) != Behaviour.PROMPT
+                && start.stoppedAt >= Math.max(0, world.now() - STOP_WITHIN);
     }
 
     private boolean wasPausedLately(Start start) {

@@ -126,10 +126,15 @@ final class World implements AutoCloseable {
 
     private final Set<Integer> withAllTopics = new HashSet<>();
     private final Map<List<Integer>, Long> cutSince = new HashMap<>();
+
+    /** The last time at which each of the cuts was in effect. */
+    private final Map<List<Integer>, Long> cutUntil = new HashMap<>();
+
     private final List<Absence> absences = new ArrayList<>();
     private final Set<String> thinLines = new TreeSet<>();
     private final Sinks.Empty<Void> settled = Sinks.empty();
     private boolean isLossy;
+    private long lossyAt = NEVER;
     private long splitAt = NEVER;
     private long restlessAt;
     private long largestClockLead;
@@ -256,6 +261,14 @@ final class World implements AutoCloseable {
     /** Returns since when messages from one node do not reach the other; {@code Long.MAX_VALUE} without a cut. */
     long cutSince(Instance from, Instance to) {
         return cutSince.getOrDefault(List.of(from.number, to.number), Long.MAX_VALUE);
+    }
+
+    /** Whether a cut, a pause or loss may have kept two nodes from connecting at some moment since that time. */
+    boolean wereApart(Instance one, Instance other, long since) {
+        long cutAt = Math.max(
+                cutUntil.getOrDefault(List.of(one.number, other.number), NEVER),
+                cutUntil.getOrDefault(List.of(other.number, one.number), NEVER));
+        return Math.max(Math.max(cutAt, lossyAt), Math.max(one.pausedUntil, other.pausedUntil)) >= since - TICK;
     }
 
     boolean isStrict() {
@@ -431,6 +444,11 @@ final class World implements AutoCloseable {
         if (event instanceof MemberEvent.Restarted restarted) {
             instance.listedSince.remove(restarted.previous().life());
         }
+        if (event instanceof MemberEvent.Suspected
+                || event instanceof MemberEvent.Recovered
+                || event instanceof MemberEvent.Failed) {
+            instance.doubtedAt.put(id, now());
+        }
         if (event.member().isPresent()) {
             instance.listedSince.putIfAbsent(id, now());
         } else {
@@ -526,6 +544,9 @@ final class World implements AutoCloseable {
             largestClockLead = Math.max(largestClockLead, ahead);
         }
         clockSetAt = ahead == instance.clockAhead ? clockSetAt : now();
+        if (ahead > instance.clockAhead) {
+            instance.clockAdvancedAt.add(now());
+        }
         instance.clockAhead = ahead;
         cluster.setClock(instance.name, ofMillis(ahead));
     }
@@ -619,6 +640,13 @@ final class World implements AutoCloseable {
 
     private void noteFaults() {
         long now = now();
+        cutSince.keySet().forEach(pair -> cutUntil.put(pair, now));
+        if (isLossy) {
+            lossyAt = now;
+        }
+        if (plan.has(Feature.BUDGETS)) {
+            instances().stream().filter(Instance::isHeapFull).forEach(full -> full.heapFullAt = now);
+        }
         List<Instance> members = members();
         boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
 
