@@ -193,6 +193,20 @@ class StoredDataTest {
                 .containsSubsequence("value: holiday", "keys: 1");
     }
 
+    @Test
+    @NeedsRelease
+    @Tag("api-and-data")
+    void releaseAndThisBuildOpenEachOthersStepsWhole() {
+        List<Path> jars = List.of(Release.commandLine(), Build.COMMAND_LINE, Release.commandLine());
+        for (int run = 0; run < jars.size(); run++) {
+            String classPath = "target/test-classes" + File.pathSeparator + jars.get(run);
+            int rows = run * StoredSteps.ROWS;
+
+            assertThat(succeed("-cp", classPath, StoredSteps.class.getName(), directory.toString(), "run" + run + "/"))
+                    .contains("plain: " + rows, "ordered: " + rows);
+        }
+    }
+
     /** H2 expands these names, so stored data is where it expands them to. */
     @ParameterizedTest
     @ValueSource(strings = {"~/data", "file:HOME/data"})

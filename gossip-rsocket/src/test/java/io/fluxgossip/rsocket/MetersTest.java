@@ -129,7 +129,7 @@ class MetersTest {
                     "a", spec -> spec.meters(prometheus).node(with -> with.storage(new MemoryStorage(1))));
             node.topic(SPEC.durable()).put("k", "1").block(Cluster.LIMIT);
             assertThat(prometheus.scrape().lines().filter(line -> line.contains("topic=\"t\"")))
-                    .hasSizeBetween(10, 25);
+                    .hasSizeBetween(10, 26);
         }
     }
 

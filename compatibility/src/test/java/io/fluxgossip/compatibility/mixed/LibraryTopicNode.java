@@ -105,6 +105,11 @@ public final class LibraryTopicNode implements TopicNode {
     }
 
     @Override
+    public void putAll(Map<String, String> rows) {
+        node.topic(spec).putAll(rows).block(Duration.ofSeconds(1));
+    }
+
+    @Override
     public void whenHeld(long timestamp, String ack, Consumer<Set<String>> confirmed) {
         node.topic(spec)
                 .whenHeldBy(Objects.requireNonNull(versions.get(timestamp)), ack(ack), Duration.ofSeconds(20))

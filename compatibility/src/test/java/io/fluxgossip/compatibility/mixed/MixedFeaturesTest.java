@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -197,6 +198,51 @@ class MixedFeaturesTest {
             cluster.time.advanceTimeBy(ofMillis(100));
         }
         return times;
+    }
+
+    @Test
+    void batchesAndSingleWritesOfBothVersionsReachAllNodesDespiteLossAndACrash() throws IOException {
+        try (VersionLoader today = VersionLoader.ofThisBuild()) {
+            for (long seed : TestSeeds.from(0, SEEDS / 2)) {
+                try (Cluster cluster = new Cluster(seed)) {
+                    List<TopicNode> nodes = cluster.old;
+                    for (int round = 0; round < 30; round++) {
+                        if (round % 8 == 0) {
+                            nodes.add(today.startTopicNode(
+                                    "today" + round,
+                                    List.of("old0"),
+                                    cluster.wire,
+                                    cluster.time,
+                                    seed + round,
+                                    seed % 2 == 0,
+                                    16));
+                            nodes.getLast().open();
+                        }
+                        cluster.wire.lose(0.2);
+                        TopicNode writer =
+                                round == 20 ? nodes.getLast() : nodes.get(cluster.random.nextInt(nodes.size()));
+                        String value = round + "x".repeat(100);
+                        writer.putAll(IntStream.range(0, 200)
+                                .boxed()
+                                .collect(Collectors.toMap(row -> "row" + row, _ -> value)));
+                        writer.write("row" + round, "single");
+                        cluster.time.advanceTimeBy(ofMillis(cluster.random.nextInt(1, round == 20 ? 10 : 2_000)));
+                        if (round == 20) {
+                            cluster.wire.kill("today16");
+                            nodes.removeLast().stop();
+                        }
+                    }
+                    cluster.wire.lose(0);
+                    cluster.time.advanceTimeBy(ofSeconds(60));
+
+                    Map<String, String> first = nodes.getFirst().values();
+                    assertThat(first).as("seed %d", seed).hasSize(200).containsValue("single");
+                    assertThat(nodes)
+                            .as("seed %d", seed)
+                            .allMatch(node -> node.values().equals(first));
+                }
+            }
+        }
     }
 
     @Test

@@ -48,6 +48,9 @@ public interface TopicNode {
      */
     long write(String key, String value);
 
+    /** Writes a map with one call. */
+    void putAll(Map<String, String> rows);
+
     /** Passes on the names of the members that confirm a write of this node. */
     void whenHeld(long timestamp, String ack, Consumer<Set<String>> confirmed);
 

@@ -12,7 +12,6 @@ import io.fluxgossip.protocol.store.StagedSegments;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,8 +21,8 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Reports what weakens the ordered topics of a node: a step that does not arrive, and a connected holder that lacks the
- * option. Runs in the loop.
+ * Reports what weakens the steps of a node's topics: a step that does not arrive, and a connected holder of an ordered
+ * topic that lacks the option. Runs in the loop.
  */
 public final class OrderWatch {
 
@@ -37,7 +36,15 @@ public final class OrderWatch {
         /** The holders whose option is known. */
         final Set<NodeId> asked = new HashSet<>();
 
+        final boolean isOrdered;
         volatile long waitMillis;
+
+        /** Whether segments were waiting at the last check, so that a report may have to be withdrawn. */
+        boolean hasWaited;
+
+        Watched(boolean isOrdered) {
+            this.isOrdered = isOrdered;
+        }
 
         @Override
         public long getAsLong() {
@@ -71,8 +78,8 @@ public final class OrderWatch {
     }
 
     /** Returns how long the topic has waited for a step, in milliseconds; any thread may ask. */
-    public LongSupplier onOpened(String topic) {
-        Watched watched = new Watched();
+    public LongSupplier onOpened(String topic, boolean isOrdered) {
+        Watched watched = new Watched(isOrdered);
         topics.put(topic, watched);
         return watched; // A gauge keeps no object alive, so it must be one that this class holds.
     }
@@ -92,13 +99,19 @@ public final class OrderWatch {
             nextCheckMillis = nowMillis + CHECK_MILLIS;
             topics.forEach((topic, watched) -> {
                 reportWait(topic, watched, nowMillis);
-                askNextHolder(topic, watched);
+                if (watched.isOrdered) {
+                    askNextHolder(topic, watched);
+                }
             });
         }
     }
 
     private void reportWait(String topic, Watched watched, long nowMillis) {
-        StagedSegments staged = Objects.requireNonNull(core.replica(topic).staged());
+        StagedSegments staged = core.replica(topic).staged();
+        if (staged.isEmpty() && !watched.hasWaited) {
+            return;
+        }
+        watched.hasWaited = !staged.isEmpty();
         staged.dropIdle();
         Optional<StagedSegments.Wait> longest = staged.longestWait();
         watched.waitMillis = longest.map(wait -> nowMillis - wait.sinceMillis()).orElse(0L);
@@ -131,9 +144,9 @@ public final class OrderWatch {
         isAsking = false;
         for (TopicInfo info : itsTopics) {
             Watched watched = topics.get(info.name());
-            if (watched != null && watched.asked.add(holder.id()) && !info.isOrdered()) {
+            if (watched != null && watched.isOrdered && watched.asked.add(holder.id()) && !info.isOrdered()) {
                 LOG.warn(
-                        "{}: topic '{}' is not ordered on {}, so readers may see a part of a step. Open it with ordered() on all nodes",
+                        "{}: topic '{}' is not ordered on {}, so readers may see writes in another order. Open it with ordered() on all nodes",
                         loop.id(),
                         info.name(),
                         holder.name());

@@ -319,7 +319,7 @@ public final class JournalWriter {
         }
         totalBytes = journalBytes();
         setBackpressure(needsBackpressure());
-        if (phase != Phase.IDLE || !hasPendingWork()) {
+        if (phase != Phase.IDLE || replica.slices().isRunning() || !hasPendingWork()) {
             return;
         }
         long now = loop.now();
@@ -489,8 +489,7 @@ public final class JournalWriter {
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
     private void onChangesStored(State piece) {
-        // A restart leaves out the steps of an ordered topic whose rest is not stored.
-        if (piece.last() || (changes.hasWholeBatch && replica.staged() == null)) {
+        if (piece.last() || changes.hasWholeBatch) {
             changeCursor.onPieceStored();
         }
         List<OneTimeSignal> satisfied = currentBatchWaiters;
@@ -530,7 +529,7 @@ public final class JournalWriter {
             copy = new Copy.Rewriting(new Generation(changes.number + 1), changeCursor.newCursorFromStart());
             changes = new Generation(changes.number + 2);
         }
-        if (copy instanceof Copy.Rewriting rewriting) {
+        if (copy instanceof Copy.Rewriting rewriting && !replica.slices().isRunning()) {
             State piece = rewriting.cursor.next(loop.now());
             append(rewriting.generation, piece, () -> {
                 nextWriteMillis = 0;
@@ -691,7 +690,8 @@ public final class JournalWriter {
         policy.returnLoan();
         setBackpressure(false);
         List<OneTimeSignal> waiters = removeAllWaiters();
-        Generation replacing = mayDelete && otherBytes > 0 ? copyCompletedByBatch() : null;
+        boolean isWhole = !replica.slices().isRunning();
+        Generation replacing = mayDelete && otherBytes > 0 && isWhole ? copyCompletedByBatch() : null;
         Sinks.Empty<Void> stored = Sinks.empty();
         previousWriterDone
                 .then(pendingAppend)

@@ -42,7 +42,7 @@ import reactor.util.context.Context;
 final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
 
     /** Largest number of elements that are requested, or written, at once. */
-    private static final int MAX_BATCH_SIZE = Queues.SMALL_BUFFER_SIZE;
+    static final int MAX_BATCH_SIZE = Queues.SMALL_BUFFER_SIZE;
 
     /** Limit on the memory of the requested elements, assuming that each has the largest allowed size. */
     private static final long MAX_REQUESTED_BYTES = Runtime.getRuntime().maxMemory() / 32;

@@ -13,11 +13,13 @@ public final class JvmHeap {
 
     private JvmHeap() {}
 
+    /** Steps may take half of the heap that the budget leaves, and at most as much as the budget. */
     public static HeapBudget budgetOf(long maxBytes) {
         boolean hasWideReferences = System.getProperty("java.vm.name", "").contains("64-Bit Server VM")
                 && System.getProperty("java.vm.compressedOopsMode") == null;
         return new HeapBudget(
                 maxBytes,
+                Math.clamp((Runtime.getRuntime().maxMemory() - maxBytes) / 2, 0, maxBytes),
                 hasWideReferences,
                 bytes -> bytes < MIN_LARGE_BYTES ? bytes : LargeArrays.allocatedBytes(bytes));
     }

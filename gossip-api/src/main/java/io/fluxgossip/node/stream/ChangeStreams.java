@@ -26,7 +26,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
@@ -131,16 +133,36 @@ public final class ChangeStreams<K, V> {
         return changesOf(allKeys, key -> true, /* updatesOnly= */ false);
     }
 
-    /** Emits the encoded keys whose visible entry changes after the subscription. */
-    public Flux<Bytes> changedKeys() {
-        return allKeys.subscribers()
-                .flux(subscriber ->
-                        new KeyedSubscription<Bytes, Entry, Bytes>(subscriber, allKeys, /* updatesOnly= */ true) {
-                            @Override
-                            public Bytes toElement(Bytes key, @Nullable Entry before, @Nullable Entry current) {
-                                return key;
-                            }
-                        });
+    /**
+     * Emits the encoded keys whose visible entry changes after the subscription. Each element has all that have changed
+     * since the previous one, up to a limit.
+     */
+    public Flux<List<Bytes>> changedKeys(int maxCount) {
+        return allKeys.subscribers().flux(subscriber -> new ChangedKeys(subscriber, allKeys, maxCount));
+    }
+
+    private static final class ChangedKeys extends KeyedSubscription<Bytes, Entry, List<Bytes>> {
+        private final int maxCount;
+
+        ChangedKeys(CoreSubscriber<? super List<Bytes>> subscriber, ChangeLog<Bytes, Entry> log, int maxCount) {
+            super(subscriber, log, /* updatesOnly= */ true);
+            this.maxCount = maxCount;
+        }
+
+        @Override
+        public List<Bytes> toElement(Bytes key, @Nullable Entry before, @Nullable Entry current) {
+            return List.of(key);
+        }
+
+        @Override
+        public @Nullable List<Bytes> next() {
+            List<Bytes> keys = Stream.<@Nullable List<Bytes>>generate(super::next)
+                    .takeWhile(Objects::nonNull)
+                    .limit(maxCount)
+                    .flatMap(List::stream)
+                    .toList();
+            return keys.isEmpty() ? null : keys;
+        }
     }
 
     private Flux<Change<K, V>> changesOf(

@@ -82,6 +82,9 @@ public final class SnapshotFeed {
     /** The time from which the next snapshot is that of the store in any case. Used within the loop. */
     private long rebaseMillis;
 
+    /** Whether a capture waits for the last slice. If the streams are completed meanwhile, they end without it. */
+    private volatile boolean isCaptureDelayed;
+
     /** The last update of each key. */
     private static final class Collected {
 
@@ -157,6 +160,9 @@ public final class SnapshotFeed {
         }
         changeCount.incrementAndGet();
         subscribers.notifyChanged();
+        if (isCaptureDelayed) {
+            captureIfWhole();
+        }
     }
 
     /**
@@ -185,10 +191,18 @@ public final class SnapshotFeed {
 
     private void requestSnapshot() {
         if (isSnapshotInProgress.compareAndSet(false, true)) {
-            afterWrites.execute(() -> {
-                pendingBuild.set(capture());
-                buildTask.request();
-            });
+            afterWrites.execute(this::captureIfWhole);
+        }
+    }
+
+    /** While the replica merges in slices, it has a part of a step. The capture then waits for the last slice. */
+    private void captureIfWhole() {
+        isCaptureDelayed = replica.get().slices().isRunning() && !subscribers.isEmpty();
+        if (isCaptureDelayed) {
+            subscribers.wakeAll();
+        } else {
+            pendingBuild.set(capture());
+            buildTask.request();
         }
     }
 
@@ -283,7 +297,7 @@ public final class SnapshotFeed {
 
         @Override
         protected boolean hasReachedEnd(@Nullable EncodedSnapshot element) {
-            return lastEmittedNumber >= finalNumber;
+            return lastEmittedNumber >= finalNumber || isCaptureDelayed;
         }
 
         @Override

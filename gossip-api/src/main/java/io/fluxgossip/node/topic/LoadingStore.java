@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,11 @@ record LoadingStore(JournalContent content, Replica empty) implements Store {
     @Override
     public Iterator<Bytes> keys() {
         return visible().keys();
+    }
+
+    @Override
+    public List<Entry> entries() {
+        return visible().entries();
     }
 
     @Override

@@ -8,7 +8,9 @@ import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.RecentMap;
+import io.fluxgossip.protocol.store.StagedSegments;
 import io.fluxgossip.protocol.store.Store;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * those of absent nodes, and those that were written before the reset or before a member last arrived. Later writes
  * are left alone, so that two mirrors do not overwrite each other for ever. The clocks of members may differ a little,
  * so a write that is dated just after that moment is corrected too, once for each key.
+ *
+ * <p>The last step of an earlier mirror may still be on its way, and would mix with the rows that this one has left
+ * unchanged. So if the topic's last writer is out of reach, the first reset that changes anything writes all rows.
  */
 final class Mirror<K, V> {
 
@@ -42,6 +47,9 @@ final class Mirror<K, V> {
     private final LongSupplier clockMillis;
     private final Members members;
 
+    /** Whether the next reset that changes anything writes all rows. The diffs come one after the other. */
+    private boolean mustTakeOver;
+
     /** Null before the first reset, since the other diffs do not say which keys the source has. */
     private volatile @Nullable Source source;
 
@@ -54,7 +62,8 @@ final class Mirror<K, V> {
      */
     private record Source(Map<Bytes, Bytes> rows, long resetMillis, Map<Bytes, Long> correctedAtLimit) {}
 
-    Mirror(Store store, EntryCodec<K, V> codec, LongSupplier clockMillis, Members members) {
+    Mirror(Store store, EntryCodec<K, V> codec, LongSupplier clockMillis, Members members, boolean mayLackStep) {
+        this.mustTakeOver = mayLackStep;
         this.members = members;
         this.store = store;
         this.codec = codec;
@@ -63,24 +72,41 @@ final class Mirror<K, V> {
 
     /**
      * Returns the writes for one diff, without those that would change nothing. A reset deletes all keys that the diff
-     * does not put. Deletes precede puts, since they make room in a full topic. All rows are encoded here, so none is
-     * written if a codec fails.
+     * does not put. Deletes precede puts, since they make room in a full topic.
+     *
+     * @param encoded the rows of the diff, as far as the topic could hold them
      */
-    List<PendingWrite> writesFor(Diff<K, V> diff) {
+    Steps.Encoded writesFor(Diff<K, V> diff, Steps.Encoded encoded) {
         Set<Bytes> keysToDelete = new LinkedHashSet<>();
         diff.removed().forEach(key -> keysToDelete.add(codec.encodeKey(key)));
-        List<PendingWrite> puts =
-                diff.put().entrySet().stream().map(codec::encodeWrite).toList();
+        List<PendingWrite> puts = encoded.writes();
         // The rows are recorded before the store is read, so that this comparison or a correction sees each entry.
-        record(diff.reset(), keysToDelete, puts);
+        if (encoded.refusal() == null) {
+            record(diff.reset(), keysToDelete, puts);
+        }
         if (diff.reset()) {
             store.keys().forEachRemaining(keysToDelete::add);
         }
-        puts.forEach(put -> keysToDelete.remove(put.key()));
-        Stream<PendingWrite> deletes = keysToDelete.stream().map(key -> new PendingWrite(key, null));
-        return Stream.concat(deletes, puts.stream())
-                .filter(write -> differs(store.get(write.key()), write.value()))
+        if (encoded.refusal() == null) {
+            puts.forEach(put -> keysToDelete.remove(put.key()));
+        } else {
+            diff.put().keySet().forEach(key -> keysToDelete.remove(codec.encodeKey(key)));
+        }
+        List<PendingWrite> deletes = keysToDelete.stream()
+                .filter(key -> differs(store.get(key), null))
+                .map(key -> new PendingWrite(key, null))
                 .toList();
+        List<PendingWrite> changed = puts.stream()
+                .filter(put -> differs(store.get(put.key()), put.value()))
+                .toList();
+        if (mustTakeOver && diff.reset() && !(deletes.isEmpty() && changed.isEmpty())) {
+            mustTakeOver = false;
+            if (deletes.size() + puts.size() <= StagedSegments.MAX_STEP_WRITES) {
+                changed = puts;
+            }
+        }
+        return new Steps.Encoded(
+                Stream.concat(deletes.stream(), changed.stream()).toList(), encoded.refusal());
     }
 
     /** Shares the bytes of unchanged rows with the store. */
@@ -101,14 +127,26 @@ final class Mirror<K, V> {
     }
 
     /** Whether the value or delete of a changed key was written before the source's. An expiry is never late. */
-    enum Lateness {
+    private enum Lateness {
         IN_TIME,
         LATE,
         /** It is late unless the clocks differ. It is corrected once, so that two mirrors do not take turns. */
         DOUBTFUL
     }
 
-    Lateness latenessOf(Bytes key) {
+    /** Returns those of the changed keys that are to be corrected, and remembers the doubtful ones among them. */
+    List<Bytes> takeLate(List<Bytes> changedKeys) {
+        List<Bytes> late = new ArrayList<>();
+        for (Bytes key : changedKeys) {
+            Lateness lateness = latenessOf(key);
+            if (lateness == Lateness.LATE || (lateness == Lateness.DOUBTFUL && recordDoubtful(key))) {
+                late.add(key);
+            }
+        }
+        return late;
+    }
+
+    private Lateness latenessOf(Bytes key) {
         Source current = source;
         Entry held = store.get(key);
         if (current == null || held == null) {
@@ -131,16 +169,19 @@ final class Mirror<K, V> {
     }
 
     /** Records a doubtful write, and returns whether it is the first one of its key at the present limit. */
-    boolean recordDoubtful(Bytes key) {
+    private boolean recordDoubtful(Bytes key) {
         Source current = Objects.requireNonNull(source);
         long limitMillis = limitMillis(current);
         Long lastLimit = current.correctedAtLimit().put(key, limitMillis);
         return lastLimit == null || limitMillis - lastLimit > MAX_SKEW_MILLIS;
     }
 
-    /** Returns the write that makes a key equal to the source unless it changes before; null if it is equal. */
-    @Nullable
-    PendingWrite correctionFor(Bytes key) {
+    /** Returns the writes that make these keys equal to the source, each unless its key changes before. */
+    List<PendingWrite> correctionsFor(List<Bytes> keys) {
+        return keys.stream().map(this::correctionFor).filter(Objects::nonNull).toList();
+    }
+
+    private @Nullable PendingWrite correctionFor(Bytes key) {
         Bytes value = Objects.requireNonNull(source).rows().get(key);
         Lease lease = value == null ? null : codec.parts().lease();
         Entry held = store.get(key);

@@ -64,7 +64,8 @@ public final class LocalWriteWait implements Wait.Machine {
 
     /** Whether this node has made the write, has stored exactly that write, or has received it as an event. */
     public static boolean hasArrived(OpenTopic topic, Version version) {
-        return TopicWaits.isReached(topic, version)
+        return !topic.replica().slices().isRunning()
+                && TopicWaits.isReached(topic, version)
                 && (version.origin().equals(topic.writer())
                         || TopicWaits.isKeyKnown(topic, version)
                         || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, version, false)))
@@ -78,7 +79,9 @@ public final class LocalWriteWait implements Wait.Machine {
 
     @Override
     public WaitStatus advance() {
-        if (!isHeld && (hasArrived(topic.open, version) || isSuccessorHeld())) {
+        if (!isHeld && topic.open.replica().slices().isRunning()) {
+            topic.awaitChange(wait.wake);
+        } else if (!isHeld && (hasArrived(topic.open, version) || isSuccessorHeld())) {
             isHeld = true;
             close();
         }

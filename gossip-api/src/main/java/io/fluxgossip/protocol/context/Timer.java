@@ -38,6 +38,8 @@ public record Timer(Kind kind, String topic, @Nullable NodeId peer, long number)
         EXPIRY,
         /** Checks whether a full topic has room for the entries that it has refused. */
         ROOM_CHECK,
+        /** Merges the next slice of the segments that a topic has received whole. */
+        SLICE,
         /** Fetches the dropped values of a topic from owners that have returned. */
         RESTORE_OWNED,
         /** Starts the next period of failure detection. */

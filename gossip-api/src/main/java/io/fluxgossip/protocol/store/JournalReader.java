@@ -11,6 +11,7 @@ import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -27,9 +28,6 @@ public final class JournalReader {
 
     private final Replica replica;
 
-    /** The segments of an ordered topic whose steps go on in a later record. A crash may have lost that one. */
-    private final StagedSegments staged;
-
     /** Receives the updates of each merge. They are discarded, since there are no subscribers yet. */
     private final List<Update> discardedUpdates = new ArrayList<>();
 
@@ -42,7 +40,6 @@ public final class JournalReader {
     public JournalReader(String topic, NodeId self) {
         replica = Replica.forRestore(topic, self);
         replica.setMembers(NO_MEMBERS);
-        staged = new StagedSegments(replica.keyIndex(), () -> 0);
     }
 
     /**
@@ -52,8 +49,8 @@ public final class JournalReader {
      *     the record are counted from then.
      */
     public void read(State piece, long writtenMillis) {
-        merge(piece.delta(), writtenMillis);
-        merge(piece.beyondGaps(), writtenMillis);
+        merge(piece.delta(), writtenMillis, this::wholeSteps);
+        merge(piece.beyondGaps(), writtenMillis, List::of);
         Delta unproven = piece.unproven();
         if (unproven != null) {
             replica.unprovenRanges().replaceAll(unproven);
@@ -61,7 +58,17 @@ public final class JournalReader {
         piece.retirement().forEach(replica.keyIndex().histories()::markRetiredLast);
     }
 
-    private void merge(Delta delta, long writtenMillis) {
+    /**
+     * Returns the segments that are complete with this one. The rest of a step may follow in a later record, which a
+     * crash may have lost. A record states that by a horizon beyond its segment, with or without the end of the step.
+     */
+    private List<Run> wholeSteps(Run segment) {
+        boolean isWithinStep = segment.horizon() > segment.upTo() && segment.lastStep() == 0;
+        return replica.staged().offer(isWithinStep ? segment.ordered() : segment);
+    }
+
+    /** @param toMerge returns the segments that may be merged now that one has been read */
+    private void merge(Delta delta, long writtenMillis, Function<Run, List<Run>> toMerge) {
         long lastWrite = delta.runs().stream().mapToLong(Run::upTo).max().orElse(0);
         // A record that seems older than its writes was dated by a clock that was behind.
         long heldMillis = Math.max(writtenMillis, (lastWrite >> Version.COUNTER_BITS) - CLOCK_TOLERANCE_MILLIS);
@@ -70,12 +77,11 @@ public final class JournalReader {
                 segment.deleted().forEach(write -> applyRemoval(write, segment));
             } else {
                 // Owned values stay hidden until their owner is seen again. No timestamp is refused as too high.
-                boolean mayWait = segment.horizon() > segment.upTo() || staged.hasSegmentsOf(segment.origin());
-                for (Run whole : mayWait ? staged.offer(segment) : List.of(segment)) {
+                for (Run whole : toMerge.apply(segment)) {
                     replica.restore(whole.orphaned(), discardedUpdates);
+                    discardedUpdates.clear();
                 }
             }
-            discardedUpdates.clear();
         }
     }
 
@@ -118,7 +124,7 @@ public final class JournalReader {
 
     /** Ends the reading, and sets the limits for further writes. */
     public void setLimits(Limits limits) {
-        staged.dropAll();
+        replica.staged().dropAll();
         replica.setLimits(limits);
     }
 

@@ -70,6 +70,7 @@ final class Restamping {
      * @param leaseMillis the time on the clock for lifetimes
      */
     List<Update> moveWrites(@Nullable NodeId abandonedOrigin, long leaseMillis) {
+        boolean hasSteps = keyIndex.histories().listed().values().stream().anyMatch(history -> history.lastStep() > 0);
         keyIndex.stream()
                 .filter(entry ->
                         entry.timestamp() > maxTimestamp || entry.origin().equals(abandonedOrigin))
@@ -87,6 +88,9 @@ final class Restamping {
         keyIndex.superseded().forgetSuccessorsAfter(maxTimestamp);
         keyIndex.histories().truncateAll(lowestCorrected, newHistory);
         keyIndex.histories().cover(newHistory, 0, lastAssigned);
+        if (hasSteps) {
+            newHistory.raiseLastStep(lastAssigned);
+        }
         return updates;
     }
 

@@ -1,41 +1,38 @@
 package io.fluxgossip.protocol.store;
 
-import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.store.Capacity.Need;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The waiting segments of one origin. Writes that later ones have superseded stay for a while, since they lead to
- * earlier states, which may be complete sooner. When they take too much room, only the last write of each key is kept.
+ * earlier states, which may be complete sooner. When they may take too much room, only the last write of each key is
+ * kept.
+ *
+ * <p>There is no index of keys, which would take half as much heap as the entries. The segments of one <i>pass</i> have
+ * the same horizon and contain each key once, so only the others can be superseded or supersede.
  */
 final class Stage {
 
-    /** Estimated heap of a segment without its writes, and of a write without its key and value. */
-    private static final long OVERHEAD_BYTES = 200;
+    /** Estimated heap of a segment without its writes. */
+    private static final long SEGMENT_BYTES = 200;
 
     /** Superseded writes may take this much, plus the bytes of the others divided by {@link #SLACK_DIVISOR}. */
     private static final long SLACK_BYTES = 512 << 10;
 
     private static final int SLACK_DIVISOR = 8;
 
-    /** @param entry null for a dormant tombstone */
-    private record Write(
-            long keyHash, long timestamp, @Nullable Entry entry) {
-        long bytes() {
-            return OVERHEAD_BYTES + (entry == null ? 0 : entry.payloadBytes());
-        }
-    }
+    private final Function<Run, Need> sizeOfWrites;
 
     /** The segments by their beginning. */
     private final NavigableMap<Long, List<Run>> segments = new TreeMap<>();
@@ -43,19 +40,34 @@ final class Stage {
     /** The ranges that the segments cover, by their beginning. They neither touch nor overlap. */
     private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
-    private final Map<Long, Write> lastWrites = new HashMap<>();
-    private long lastWritesBytes;
     private long bytes;
     private long lastHorizon;
+    private long lastStep;
 
+    // The horizon of the first segment, and the size of the writes that have arrived with this horizon.
+    private long passHorizon;
+    private Need passSize = Need.NONE;
+
+    /** The size of the writes that were left when the superseded ones were last removed. */
+    private Need compactedSize = Need.NONE;
+
+    Stage(Function<Run, Need> sizeOfWrites) {
+        this.sizeOfWrites = sizeOfWrites;
+    }
+
+    /** Returns the estimated heap of all segments. */
     long bytes() {
         return bytes;
     }
 
-    /** Returns what the last writes of the keys would take of a heap budget once they are merged. */
-    long mergedBytes(HeapBudget.Account heap) {
-        int count = lastWrites.size();
-        return count == 0 ? 0 : count * heap.estimateHeapBytes((int) (lastWritesBytes / count - OVERHEAD_BYTES));
+    /** Returns a lower bound for the room that the segments need once they are merged. */
+    Need mergedSize() {
+        return passSize.heapBytes() > compactedSize.heapBytes() ? passSize : compactedSize;
+    }
+
+    /** Returns the end of the last step that a segment has named. */
+    long lastStep() {
+        return lastStep;
     }
 
     boolean isEmpty() {
@@ -63,9 +75,22 @@ final class Stage {
     }
 
     /** Returns how far the segments continue a history without a gap. */
-    long endAfter(long from) {
+    private long endAfter(long from) {
         Map.Entry<Long, Long> range = ranges.floorEntry(from);
         return range == null ? from : Math.max(from, range.getValue());
+    }
+
+    /**
+     * Returns how far the segments and the merged ranges together continue a history without a gap.
+     *
+     * @param merged returns how far the merged ranges continue the history after a timestamp
+     */
+    long end(LongUnaryOperator merged) {
+        long end = merged.applyAsLong(0);
+        while (endAfter(end) > end) {
+            end = merged.applyAsLong(endAfter(end));
+        }
+        return end;
     }
 
     boolean covers(Run segment) {
@@ -77,95 +102,88 @@ final class Stage {
         if (covers(segment) && segment.horizon() >= lastHorizon) {
             return;
         }
-        index(segment);
-        if (bytes > lastWritesBytes + lastWritesBytes / SLACK_DIVISOR + SLACK_BYTES + ranges.size() * OVERHEAD_BYTES) {
-            replaceAll(withoutSuperseded());
+        if (segment.horizon() != passHorizon && (isEmpty() || segment.after() <= segments.firstKey())) {
+            passHorizon = segment.horizon();
+            passSize = Need.NONE;
+        }
+        Need size = insert(segment);
+        if (segment.horizon() == passHorizon) {
+            passSize = passSize.plus(size);
+        }
+        long neededBytes = mergedSize().heapBytes();
+        if (bytes > neededBytes + neededBytes / SLACK_DIVISOR + SLACK_BYTES + ranges.size() * SEGMENT_BYTES) {
+            compact();
         }
     }
 
-    private void index(Run segment) {
+    /** Returns the size of the writes. */
+    private Need insert(Run segment) {
         segments.computeIfAbsent(segment.after(), _ -> new ArrayList<>(1)).add(segment);
         lastHorizon = Math.max(lastHorizon, segment.horizon());
+        lastStep = Math.max(lastStep, segment.lastStep());
         Map.Entry<Long, Long> before = ranges.floorEntry(segment.after());
         long start = before != null && before.getValue() >= segment.after() ? before.getKey() : segment.after();
         long end = endAfter(segment.upTo());
         ranges.subMap(start, true, end, true).clear();
         ranges.put(start, end);
-        bytes += OVERHEAD_BYTES;
-        writesOf(segment).forEach(this::index);
+        Need size = sizeOfWrites.apply(segment);
+        bytes += SEGMENT_BYTES + size.heapBytes();
+        return size;
     }
 
-    private static Stream<Write> writesOf(Run segment) {
-        return Stream.concat(
-                segment.entries().stream().map(entry -> new Write(entry.key().longHash(), entry.timestamp(), entry)),
-                segment.deleted().stream().map(delete -> new Write(delete.keyHash(), delete.timestamp(), null)));
-    }
-
-    private void index(Write write) {
-        bytes += write.bytes();
-        Write last = lastWrites.get(write.keyHash);
-        if (last == null || last.timestamp < write.timestamp) {
-            lastWrites.put(write.keyHash, write);
-            lastWritesBytes += write.bytes() - (last == null ? 0 : last.bytes());
+    /** Removes the superseded writes, and joins small segments. Afterwards the segments lead only to the last state. */
+    private void compact() {
+        Map<Long, Long> lastWrites = lastWritesOfRepeatedKeys();
+        List<Run> joined = JoinedSegments.of(
+                takeAll(),
+                lastHorizon,
+                lastStep,
+                (keyHash, timestamp) -> timestamp >= lastWrites.getOrDefault(keyHash, 0L));
+        for (Run segment : joined) {
+            compactedSize = compactedSize.plus(insert(segment));
         }
     }
 
-    private void replaceAll(List<Run> next) {
-        segments.clear();
-        ranges.clear();
-        lastWrites.clear();
-        lastWritesBytes = 0;
-        bytes = 0;
-        next.forEach(this::index);
-    }
-
-    /** Returns one segment for each range. Together they lead only to the last state. */
-    private List<Run> withoutSuperseded() {
-        NavigableMap<Long, Write> writes = new TreeMap<>();
-        lastWrites.values().forEach(write -> writes.put(write.timestamp, write));
-        List<Run> joined = new ArrayList<>();
-        ranges.forEach((after, upTo) -> {
-            List<Run> parts = segments.subMap(after, true, upTo, true).values().stream()
-                    .flatMap(List::stream)
-                    .toList();
-            List<Entry> entries = new ArrayList<>();
-            List<DormantTombstone> deleted = new ArrayList<>();
-            for (Write write : writes.subMap(after, false, upTo, true).values()) {
-                if (write.entry == null) {
-                    deleted.add(new DormantTombstone(write.keyHash, write.timestamp));
-                } else {
-                    entries.add(write.entry);
-                }
+    /** Returns the last timestamp of each key that has more than one write, by the hash of the key. */
+    private Map<Long, Long> lastWritesOfRepeatedKeys() {
+        long[] keyHashes =
+                writes().mapToLong(DormantTombstone::keyHash).sorted().toArray();
+        Map<Long, Long> lastWrites = new HashMap<>();
+        for (int i = 1; i < keyHashes.length; i++) {
+            if (keyHashes[i] == keyHashes[i - 1]) {
+                lastWrites.put(keyHashes[i], 0L);
             }
-            joined.add(new Run(
-                    segments.firstEntry().getValue().getFirst().origin(),
-                    after,
-                    upTo,
-                    entries,
-                    deleted,
-                    parts.stream().mapToLong(Run::gcWatermark).max().orElseThrow(),
-                    parts.stream()
-                            .flatMap(part -> part.oversized().stream())
-                            .distinct()
-                            .sorted()
-                            .toList(),
-                    Collections.<Dropped>max(parts.stream().map(Run::dropped).toList()),
-                    lastHorizon));
-        });
-        return joined;
+        }
+        writes().forEach(write ->
+                lastWrites.computeIfPresent(write.keyHash(), (_, last) -> Math.max(last, write.timestamp())));
+        return lastWrites;
     }
 
-    /** Removes and returns the segments that lead from a merged history to the latest state that they can reach. */
-    List<Run> takeWhole(long merged) {
-        long end = endAfter(merged);
-        if (segments.headMap(merged, true).values().stream()
-                .flatMap(List::stream)
-                .allMatch(first -> first.horizon() > end)) {
+    /** Returns the hash of the key and the timestamp of each write. */
+    private Stream<DormantTombstone> writes() {
+        return segmentsUpTo(Long.MAX_VALUE)
+                .flatMap(segment -> Stream.concat(
+                        segment.entries().stream()
+                                .map(entry -> new DormantTombstone(entry.key().longHash(), entry.timestamp())),
+                        segment.deleted().stream()));
+    }
+
+    /** Returns the segments that begin at or before a timestamp, in the order of their beginnings. */
+    private Stream<Run> segmentsUpTo(long after) {
+        return segments.headMap(after, true).values().stream().flatMap(List::stream);
+    }
+
+    /**
+     * Removes and returns the segments that lead from the merged history to the latest state that they can reach.
+     *
+     * @param merged see {@link #end}
+     */
+    List<Run> takeWhole(LongUnaryOperator merged) {
+        long end = end(merged);
+        if (segmentsUpTo(merged.applyAsLong(0)).allMatch(first -> first.horizon() > end)) {
             return List.of();
         }
-        List<Run> near = segments.headMap(end, true).values().stream()
-                .flatMap(List::stream)
-                .toList();
+        List<Run> near = segmentsUpTo(end).toList();
         long upTo = wholeUpTo(near, merged);
         near.stream().filter(segment -> segment.upTo() <= upTo).forEach(this::remove);
         dropRangesUpTo(upTo);
@@ -175,13 +193,13 @@ final class Stage {
     /**
      * A segment that was read from a later state than is reached does not count. Without it, the rest may reach less.
      */
-    private static long wholeUpTo(List<Run> sorted, long merged) {
+    private static long wholeUpTo(List<Run> sorted, LongUnaryOperator merged) {
         long whole = Long.MAX_VALUE;
         while (true) {
-            long reached = merged;
+            long reached = merged.applyAsLong(0);
             for (Run segment : sorted) {
                 if (segment.after() <= reached && segment.horizon() <= whole) {
-                    reached = Math.max(reached, segment.upTo());
+                    reached = Math.max(reached, merged.applyAsLong(segment.upTo()));
                 }
             }
             if (reached == whole) {
@@ -206,18 +224,23 @@ final class Stage {
         if (alike.isEmpty()) {
             segments.remove(segment.after());
         }
-        bytes -= OVERHEAD_BYTES;
-        writesOf(segment).forEach(write -> {
-            bytes -= write.bytes();
-            if (lastWrites.remove(write.keyHash, write)) {
-                lastWritesBytes -= write.bytes();
-            }
-        });
+        Need size = sizeOfWrites.apply(segment);
+        bytes -= SEGMENT_BYTES + size.heapBytes();
+        compactedSize = compactedSize.minus(size);
+        if (segment.horizon() == passHorizon) {
+            passSize = passSize.minus(size);
+        }
     }
 
+    /** Removes and returns all segments, in the order of their beginnings. */
     List<Run> takeAll() {
-        List<Run> taken = withoutSuperseded();
-        replaceAll(List.of());
-        return taken;
+        List<Run> all = segmentsUpTo(Long.MAX_VALUE).toList();
+        segments.clear();
+        ranges.clear();
+        bytes = 0;
+        passHorizon = 0;
+        passSize = Need.NONE;
+        compactedSize = Need.NONE;
+        return all;
     }
 }

@@ -3,7 +3,10 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.table.StoreSnapshot;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,13 @@ public interface Store {
 
     /** Returns the keys of all entries, including tombstones. */
     Iterator<Bytes> keys();
+
+    /** Returns a copy of all entries, including tombstones. It has all of a step or none of it. */
+    default List<Entry> entries() {
+        List<Entry> entries = new ArrayList<>();
+        keys().forEachRemaining(key -> Optional.ofNullable(get(key)).ifPresent(entries::add));
+        return entries;
+    }
 
     /** Returns the number of keys that have a visible value. */
     int size();

@@ -94,7 +94,7 @@ public final class TableSnapshot implements StoreSnapshot<Bytes, Entry>, Iterabl
     }
 
     @Override
-    public StoreSnapshot<Bytes, Entry> with(Bytes key, @Nullable Entry entry, StoreSnapshot<Bytes, Entry> similar) {
+    public TableSnapshot with(Bytes key, @Nullable Entry entry, StoreSnapshot<Bytes, Entry> similar) {
         return new TableSnapshot(changed(root, rootOf(similar), 0, key, EntryPage.hash(key), entry));
     }
 

@@ -175,8 +175,8 @@ class DroppedValueMarksTest {
         Replica events = Replica.ofEvents(TopicConfig.of("t"), new NodeId("self", 1));
         receive(events, new Run(OWNER, 0, 4, List.of()));
 
-        receive(events, new Run(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0));
-        receive(events, new Run(OWNER, 4, 9, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0));
+        receive(events, new Run(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));
+        receive(events, new Run(OWNER, 4, 9, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));
 
         assertThat(historyAt(events).droppedAfter()).isEqualTo(4);
         assertThat(historyAt(events).droppedUpTo()).isEqualTo(9);

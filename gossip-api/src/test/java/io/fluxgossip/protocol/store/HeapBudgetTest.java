@@ -45,7 +45,7 @@ class HeapBudgetTest {
     })
     void entryIsChargedByItsKindItsLifetimeAndTheJvm(Kind kind, long plain, long expiring, long wide) {
         Account account = budget.openAccount(kind);
-        HeapBudget ofWideJvm = new HeapBudget(128_000, /* hasWideReferences= */ true, bytes -> 2 * bytes);
+        HeapBudget ofWideJvm = new HeapBudget(128_000, 0, /* hasWideReferences= */ true, bytes -> 2 * bytes);
 
         assertThat(account.chargeFor(entry(100, 0))).isEqualTo(plain);
         assertThat(account.chargeFor(entry(100, 1_000))).isEqualTo(expiring);

@@ -72,7 +72,7 @@ class HistoryTest {
         assertThat(all).isEqualTo(run(0, 3, 1, 2, 3));
         Run none = history.readSegment(0, 3, new Budget(NO_LIMIT, size - 1));
         assertThat(none)
-                .isEqualTo(new Run(ORIGIN, 0, 3, List.of(), List.of(), 0, List.of(1L, 2L, 3L), Dropped.NOTHING, 0));
+                .isEqualTo(new Run(ORIGIN, 0, 3, List.of(), List.of(), 0, List.of(1L, 2L, 3L), Dropped.NOTHING, 0, 0));
     }
 
     @Test

@@ -128,7 +128,7 @@ class RunMergeTest {
     /** The entry itself did not fit into a message to this node. */
     @Test
     void omittedEntryIsKnownButNotHeld() {
-        Run run = new Run(X, 0, 9, List.of(write(9, Bytes.EMPTY)), List.of(), 0, List.of(4L), Dropped.NOTHING, 0);
+        Run run = new Run(X, 0, 9, List.of(write(9, Bytes.EMPTY)), List.of(), 0, List.of(4L), Dropped.NOTHING, 0, 0);
         assertThat(receive(run).refusal()).isEqualTo(Refusal.ENTRY_TOO_LARGE);
         assertThat(replica.watermark(X)).isEqualTo(3);
         assertThat(replica.knownUpTo(X)).isEqualTo(9);
@@ -223,7 +223,7 @@ class RunMergeTest {
         receive(new Run(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
         Entry fine = new Entry(Bytes.utf8("fine"), Bytes.EMPTY, new Version(50, X));
         Entry early = new Entry(Bytes.utf8("early"), Bytes.EMPTY, new Version(51, X));
-        Run run = new Run(X, 0, 60, List.of(fine, early), List.of(hashed(55)), 0, List.of(56L), Dropped.NOTHING, 0);
+        Run run = new Run(X, 0, 60, List.of(fine, early), List.of(hashed(55)), 0, List.of(56L), Dropped.NOTHING, 0, 0);
         MergeResult outcome = replica.apply(run, 50, new ArrayList<>());
         assertThat(outcome).isEqualTo(new MergeResult(0, 50, 1, 0, Refusal.CLOCK_AHEAD, false, List.of()));
         assertThat(replica.size()).isEqualTo(2);

@@ -79,7 +79,7 @@ enum Feature {
     LARGE_TOPIC(1),
     /** A message has room for a few entries, so that a catch-up takes many. */
     TINY_MESSAGES(25),
-    /** Topics with steps, one of which is a mirror. */
+    /** Topics with steps, with and without {@code ordered()}. One of them is a mirror. */
     ORDERED(15),
     /** The events that a node keeps are never packed. This must change no message. */
     UNPACKED_EVENTS(33),

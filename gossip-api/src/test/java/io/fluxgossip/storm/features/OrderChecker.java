@@ -2,6 +2,7 @@ package io.fluxgossip.storm.features;
 
 import static io.fluxgossip.storm.Exemption.READER_OF_STEPS_WAS_AWAY;
 import static io.fluxgossip.storm.Exemption.TWO_MIRRORS_HAVE_RUN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -10,12 +11,16 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Fsync;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,16 +31,34 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Checks that "each element of states(), of a view and of converged holds, of each writer, all writes up to some point
- * and none after it". In one ordered topic, each run of a node writes rows of its own. The other one is a mirror of a
- * table, and moves between nodes with its singleton.
+ * Checks that a state "has all of a step or none of it", and the earlier writes of its writer. In one topic, each run
+ * of a node writes rows of its own, singly and in steps. The other one is a mirror of a table, and moves between nodes
+ * with its singleton. Each is ordered for a third of the seeds, so that its single writes count as steps.
  */
 final class OrderChecker implements Checker {
 
     static final String SINGLETON = "board";
 
+    /** The amount of a step that calls {@code putAll} with all rows of its writer. */
+    static final int PUT_ALL_ROWS = 21;
+
     private static final String ROWS = "steps";
     private static final int KEYS = 12;
+
+    /** Size of a stored value if the steps of a plan are to need several records of a journal. */
+    private static final int PADDED_BYTES = 50_000;
+
+    private static final Codec<String> PADDED = new Codec<>() {
+        @Override
+        public Bytes encode(String value) {
+            return Bytes.wrap(Arrays.copyOf(value.getBytes(UTF_8), PADDED_BYTES));
+        }
+
+        @Override
+        public String decode(Bytes bytes) {
+            return new String(bytes.toArray(), 0, 16, UTF_8).trim();
+        }
+    };
 
     private final World world;
     private final Map<Instance, Writer> writers = new LinkedHashMap<>();
@@ -58,6 +81,9 @@ final class OrderChecker implements Checker {
         final Topic<String, String> board;
         final List<Map<String, String>> states = new ArrayList<>(List.of(Map.of()));
 
+        /** The indexes of the states that a step has led to. */
+        final NavigableSet<Integer> stepEnds = new TreeSet<>(Set.of(0));
+
         /** Calls that wait have no certain order, so a writer makes one at a time. */
         boolean isWaiting;
 
@@ -71,6 +97,16 @@ final class OrderChecker implements Checker {
             Map<String, String> own = new TreeMap<>(state);
             own.keySet().removeIf(key -> !key.startsWith(prefix));
             return own;
+        }
+
+        /** Whether rows are those after some step, with any of the single writes that precede the next step. */
+        boolean allows(Map<String, String> own) {
+            return stepEnds.stream()
+                    .map(end -> states.subList(end, Objects.requireNonNullElse(stepEnds.higher(end), states.size())))
+                    .anyMatch(sinceStep -> IntStream.range(0, KEYS)
+                            .mapToObj(row -> prefix + row)
+                            .allMatch(key -> sinceStep.stream()
+                                    .anyMatch(state -> Objects.equals(state.get(key), own.get(key)))));
         }
     }
 
@@ -96,8 +132,9 @@ final class OrderChecker implements Checker {
 
     /** @param check receives a description of the reader, and each state that the reader sees */
     private Topic<String, String> open(Instance instance, String name, BiConsumer<String, Map<String, String>> check) {
-        TopicSpec<String, String> spec =
-                world.configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()).ordered(), instance);
+        boolean isPadded = name.equals(ROWS) && hasLargeSteps(world.plan);
+        TopicSpec<String, String> plain = TopicSpec.of(name, Codec.utf8(), isPadded ? PADDED : Codec.utf8());
+        TopicSpec<String, String> spec = world.configure(isOrdered(name) ? plain.ordered() : plain, instance);
         Topic<String, String> topic =
                 instance.node.topic(world.plan.has(Feature.DURABLE) ? spec.durable(Fsync.every(ofMillis(500))) : spec);
         instance.topics.put(name, topic);
@@ -112,7 +149,16 @@ final class OrderChecker implements Checker {
         // Agreement is exchanged while converged has a subscriber, and the idle cluster must not show that traffic.
         streams.forEach((stream, states) -> states.takeUntilOther(world.settled())
                 .subscribe(state -> check.accept(stream + " on " + instance, state), closed -> {}));
+        check.accept("the first snapshot on " + instance, topic.snapshot());
         return topic;
+    }
+
+    private boolean isOrdered(String topic) {
+        return world.plan.choose("ordered " + topic, 3) == 0;
+    }
+
+    static boolean hasLargeSteps(Plan plan) {
+        return plan.has(Feature.DURABLE) && !plan.has(Feature.THIN_LINES) && plan.choose("large steps", 2) == 0;
     }
 
     @Override
@@ -136,6 +182,9 @@ final class OrderChecker implements Checker {
         Map<String, String> next = new TreeMap<>(writer.states.getLast());
         next.putAll(put);
         next.keySet().removeAll(removed);
+        if (variant > 0 || isOrdered(ROWS)) {
+            writer.stepEnds.add(writer.states.size());
+        }
         writer.states.add(next);
         writer.isWaiting = true;
         Mono<?> call = switch (variant) {
@@ -146,6 +195,7 @@ final class OrderChecker implements Checker {
         call.doFinally(_ -> writer.isWaiting = false).subscribe(null, error -> {
             if (Write.isRefusal(error, instance)) {
                 writer.states.removeLast();
+                writer.stepEnds.remove(writer.states.size());
             }
         });
     }
@@ -155,9 +205,10 @@ final class OrderChecker implements Checker {
             Map<String, String> own = writer.ownRowsIn(state);
             if (!own.isEmpty()) {
                 world.check(
-                        writer.states.contains(own) || wasAwayTooLong(),
+                        writer.allows(own) || wasAwayTooLong(),
                         Check.ORDER_STATE_THAT_THE_WRITER_NEVER_HAD,
-                        () -> reader + " has " + own + ", which is none of " + writer.states);
+                        () -> reader + " has " + own + ", which does not follow from " + writer.states
+                                + " with steps at " + writer.stepEnds);
             }
         }
     }

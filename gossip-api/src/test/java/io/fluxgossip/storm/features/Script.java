@@ -39,6 +39,7 @@ final class Script {
         switch (preset) {
             case ORDERED -> {
                 rollingUpdate();
+                crashWhileStoringSteps();
                 randomSteps();
             }
             case EVENTS -> {
@@ -133,6 +134,20 @@ final class Script {
             add(Action.START, node);
             write(2);
             waitUpTo(4_000);
+        }
+    }
+
+    /** Lets a member with a slow disk crash about when it stores a step of all its rows. */
+    private void crashWhileStoringSteps() {
+        for (int left = 2; OrderChecker.hasLargeSteps(plan) && left > 0; left--) {
+            int node = member();
+            steps.add(World.Disk.SLOW.stepOn(node));
+            steps.add(new Step(Action.WRITE_STEP, node, 0, OrderChecker.PUT_ALL_ROWS));
+            waitUpTo(1_200);
+            add(Action.CRASH, node);
+            add(Action.START, node);
+            waitUpTo(4_000);
+            steps.add(World.Disk.SOUND.stepOn(node));
         }
     }
 

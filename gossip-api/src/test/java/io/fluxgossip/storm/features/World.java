@@ -65,12 +65,17 @@ final class World implements AutoCloseable {
     /** Time that each call to a hanging disk takes. */
     private static final int HANG = 40_000;
 
-    private enum Disk {
+    enum Disk {
         FULL,
         SLOW,
         SOUND,
         FAULTY,
-        HANGING
+        HANGING;
+
+        /** Returns the step that gives a member such a disk. */
+        Step stepOn(int member) {
+            return new Step(Step.Action.SET_DISK, member, 0, List.of(values()).indexOf(this));
+        }
     }
 
     final Plan plan;

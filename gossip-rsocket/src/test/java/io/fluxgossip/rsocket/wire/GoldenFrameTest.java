@@ -125,10 +125,20 @@ class GoldenFrameTest {
     @Test
     void pushWithOversizedEntryOmitted() {
         Run run = new Run(
-                ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), List.of(), 0, List.of(258L), Dropped.NOTHING, 0);
+                ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), List.of(), 0, List.of(258L), Dropped.NOTHING, 0, 0);
         golden(
                 new Tell(new Push("t", Delta.of(run))),
                 "0a2d 0a0174 1228" + ANN_HEX + "2a08 0a016b 120176 1801" + "4208 0201000000000000");
+    }
+
+    @Test
+    void pushThatEndsWithinAStep() {
+        Run run = new Run(ANN, 256, 600, List.of(entry("k", "v", 257, ANN)))
+                .withHorizon(610)
+                .withLastStep(608);
+        golden(
+                new Tell(new Push("t", Delta.of(run))),
+                "0a27 0a0174 1222" + ANN_HEX + "2a08 0a016b 120176 1801" + "580a 6003");
     }
 
     @Test

@@ -279,7 +279,8 @@ final class RandomValues {
                 gcWatermark(),
                 oversized(after, upTo),
                 dropped(),
-                flag() ? upTo : later(upTo));
+                flag() ? upTo : later(upTo),
+                flag() ? 0 : later(after));
     }
 
     private Dropped dropped() {

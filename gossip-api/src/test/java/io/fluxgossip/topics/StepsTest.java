@@ -1,17 +1,22 @@
 package io.fluxgossip.topics;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.Diff;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -22,16 +27,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Steps arrive whole, and a reader says when it waits for one. The storm of all features checks each state. */
-class OrderedTopicTest {
+class StepsTest {
 
     private static final TopicSpec<String, String> PLAIN = TopicSpec.of("board", Codec.utf8(), Codec.utf8());
     private static final TopicSpec<String, String> ORDERED = PLAIN.ordered();
@@ -39,6 +52,21 @@ class OrderedTopicTest {
 
     private final MemoryStorage disks = new MemoryStorage(1);
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+    private final AtomicInteger encoded = new AtomicInteger();
+
+    private final Codec<String> counting = new Codec<>() {
+        @Override
+        public Bytes encode(String value) {
+            encoded.incrementAndGet();
+            return Bytes.utf8(value);
+        }
+
+        @Override
+        public String decode(Bytes bytes) {
+            return Codec.utf8().decode(bytes);
+        }
+    };
 
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(
@@ -65,11 +93,11 @@ class OrderedTopicTest {
     }
 
     @Test
-    void optionIsAddedToATopicThatHoldsAPartOfTheLastBatchOfACrashedWriter() {
+    void optionIsAddedToATopicThatHoldsAPartOfTheLastWritesOfACrashedWriter() {
         List<Topic<String, String>> plain = cluster.topics(PLAIN);
         cluster.advance(Duration.ofSeconds(5));
         cluster.bandwidth("n2", 200_000);
-        plain.get(1).putAll(step(1, KEYS)).block();
+        plain.get(1).putAll(Flux.fromIterable(step(1, KEYS).entrySet())).block();
         cluster.advance(Duration.ofSeconds(2));
         cluster.crash("n2");
         cluster.advance(Duration.ofMinutes(1));
@@ -85,7 +113,7 @@ class OrderedTopicTest {
     @Tag("slow")
     void readerWhoseBudgetBarelyFitsTheTopicSeesWholeSteps() {
         try (SimulatedCluster small = SimulatedCluster.of(2, 1, node -> node.heapBudget(4 << 20))) {
-            List<Topic<String, String>> copies = small.topics(ORDERED);
+            List<Topic<String, String>> copies = small.topics(PLAIN);
             Set<Integer> mixtures = mixturesOf(copies.get(1));
             small.bandwidth("n2", 200_000);
             for (String value : List.of("v1", "v2")) {
@@ -116,7 +144,7 @@ class OrderedTopicTest {
     @ValueSource(booleans = {true, false})
     void stepsArriveWholeInBothModesAndAcrossASwitch(boolean isSync) {
         Mode first = isSync ? Mode.sync() : Mode.async(Duration.ofMinutes(1));
-        List<Topic<String, String>> copies = cluster.topics(ORDERED.mode(first));
+        List<Topic<String, String>> copies = cluster.topics(PLAIN.mode(first));
         Set<Integer> mixtures = mixturesOf(copies.get(1));
         cluster.bandwidth("n2", 500_000);
 
@@ -134,7 +162,7 @@ class OrderedTopicTest {
 
     @Test
     void versionOfAWriteStandsForItsPutsAndRemovals() {
-        List<Topic<String, String>> copies = cluster.topics(ORDERED);
+        List<Topic<String, String>> copies = cluster.topics(PLAIN);
         copies.get(0).put("open", "yes").block();
         cluster.runUntilConverged();
         cluster.bandwidth("n2", 500_000);
@@ -164,16 +192,182 @@ class OrderedTopicTest {
     }
 
     @Test
-    void stepsNeedTheOption() {
-        assertThatThrownBy(cluster.node("n1").topic(PLAIN).write(Map.of("a", "1"), Set.of())::block)
-                .hasMessageContaining("ordered()");
+    void writeIsAStepOrFailsWithoutTheOptionToo() {
+        Topic<String, String> topic = cluster.node("n1").topic(PLAIN.maxKeys(2));
+        topic.write(Map.of("a", "1", "b", "1"), Set.of()).block();
+
+        assertThatThrownBy(topic.write(Map.of("a", "2", "c", "2"), Set.of())::block)
+                .hasMessageContaining("maxKeys");
+
+        assertThat(topic.snapshot()).isEqualTo(Map.of("a", "1", "b", "1"));
+    }
+
+    @Test
+    void mapThatMeetsALimitIsWrittenRowByRow() {
+        Topic<String, String> topic = cluster.node("n1").topic(PLAIN);
+        Map<String, String> rows = new TreeMap<>(Map.of("a", "1", "b", "x".repeat(70_000), "c", "3"));
+
+        assertThatThrownBy(topic.putAll(rows)::block).hasMessageContaining("maxEntryBytes");
+        assertThat(topic.keys()).containsExactly("a");
+
+        topic.remove("a").block();
+        assertThatThrownBy(topic.mirrorMaps(Flux.just(rows))::block).hasMessageContaining("maxEntryBytes");
+        assertThat(topic.size()).isLessThanOrEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "putAll", "mirror"})
+    void batchFarAboveMaxBytesIsRefusedBeforeAllIsEncoded(String call) {
+        Topic<String, String> topic = cluster.node("n1")
+                .topic(TopicSpec.of("board", Codec.utf8(), counting).maxBytes(70_000));
+        cluster.await(topic.ready());
+        Map<String, String> rows = step(1, 10 * KEYS);
+
+        Mono<?> result = switch (call) {
+            case "write" -> topic.write(rows, Set.of());
+            case "putAll" -> topic.putAll(rows);
+            default -> topic.mirrorMaps(Flux.just(rows));
+        };
+
+        assertThatThrownBy(result::block)
+                .isInstanceOf(WriteRefusedException.class)
+                .hasMessageContaining("maxBytes");
+        assertThat(encoded).hasValueLessThan(KEYS);
+        assertThat(topic.size()).isBetween(call.equals("write") ? 0 : 100, call.equals("write") ? 0 : 120);
+    }
+
+    @Test
+    void largeMapsWaitForRoomOneAfterTheOther() {
+        try (SimulatedCluster small =
+                SimulatedCluster.of(1, 1, node -> node.heapBudget(2 << 20).storage(disks))) {
+            Topic<String, String> topic = small.node("n1")
+                    .topic(TopicSpec.of("board", Codec.utf8(), counting).durable());
+            small.await(topic.ready());
+            disks.latency("n1", ofMillis(100), small.scheduler());
+
+            CompletableFuture<@Nullable Void> all = Flux.range(0, 10)
+                    .flatMap(number -> topic.putAll(step(number, KEYS)))
+                    .then()
+                    .toFuture();
+            assertThat(encoded).hasValueBetween(KEYS, 3 * KEYS);
+            small.runUntil(all::isDone);
+
+            assertThat(all).isCompleted();
+            assertThat(topic.snapshot()).isEqualTo(step(9, KEYS));
+        }
+    }
+
+    @Test
+    void mapIsWrittenOnANodeThatRefusesSingleWritesAsOverloaded() {
+        Topic<String, String> topic = cluster.node("n1").topic(PLAIN.durable());
+        cluster.await(topic.ready());
+        disks.latency("n1", ofSeconds(1), cluster.scheduler());
+        AtomicBoolean isOverloaded = new AtomicBoolean();
+        for (int i = 0; i < 10_000 && !isOverloaded.get(); i++) {
+            topic.put("burst", "x".repeat(60_000))
+                    .subscribe(null, failure -> isOverloaded.set(failure instanceof OverloadedException));
+        }
+        assertThat(isOverloaded).isTrue();
+
+        cluster.await(topic.putAll(Map.of("a", "1", "b", "2"))
+                .and(topic.mirror(Flux.just(new Diff<>(false, Map.of("c", "3"), Set.of())))));
+
+        assertThat(topic.keys()).contains("a", "b", "c");
+    }
+
+    @Test
+    void newNodeMergesALargeHistoryInSlicesAndShowsOnlyWholeStates() {
+        Topic<String, String> writer = cluster.node("n1").topic(PLAIN);
+        cluster.await(writer.ready());
+        int rows = 30_000;
+        Version last = Objects.requireNonNull(writer.write(
+                        IntStream.range(0, rows).boxed().collect(Collectors.toMap(key -> "k" + key, _ -> "v")),
+                        Set.of())
+                .block());
+        Topic<String, String> reader = cluster.node("n2").topic(PLAIN.durable());
+        Set<Integer> inStates = new TreeSet<>();
+        Set<Integer> inSnapshots = new TreeSet<>();
+        Set<Integer> inStore = new TreeSet<>();
+        reader.states().subscribe(state -> inStates.add(state.size()));
+        reader.changes()
+                .filter(_ -> inStore.add(reader.size()))
+                .subscribe(_ -> inSnapshots.add(reader.snapshot().size()));
+        Mono<Integer> whenReady =
+                reader.ready().then(Mono.fromSupplier(() -> reader.keys().size()));
+        Mono<Integer> whenHeld = reader.await(last).map(_ -> reader.keys().size());
+
+        assertThat(cluster.await(Flux.merge(whenReady, whenHeld).collectList())).containsExactly(rows, rows);
+
+        cluster.advance(ofSeconds(1));
+        assertThat(inStore).hasSizeGreaterThan(3);
+        assertThat(inStates).containsExactly(0, rows);
+        assertThat(inSnapshots).containsExactly(0, rows);
+        cluster.crash("n1");
+        cluster.advance(ofSeconds(2));
+        cluster.crash("n2");
+        assertThat(cluster.restart("n2").topic(PLAIN.durable()).size()).isEqualTo(rows);
+    }
+
+    @Test
+    void mirrorAfterACrashShowsNoMixtureWithTheLostStepOfTheMirrorBeforeIt() {
+        cluster.add("n3");
+        List<Topic<String, String>> copies = cluster.topics(PLAIN);
+        Map<String, String> first = Map.of("a", "open", "b", "open");
+        Map<String, String> lost = Map.of("a", "suspended", "b", "suspended");
+        Map<String, String> third = Map.of("a", "open", "b", "closed");
+        Set<Map<String, String>> shown = new HashSet<>();
+        copies.forEach(copy -> copy.states().subscribe(state -> shown.add(Map.copyOf(state.entries())), _ -> {}));
+        cluster.await(copies.getFirst().mirrorMaps(Flux.just(first)));
+        cluster.advance(ofSeconds(5));
+        cluster.partition("n2");
+        cluster.await(copies.getFirst().mirrorMaps(Flux.just(lost)));
+        cluster.advance(ofMillis(50));
+        cluster.crash("n1");
+        assertThat(copies.get(2).snapshot()).isEqualTo(lost);
+
+        copies.get(1).mirrorMaps(Flux.just(third).concatWith(Flux.never())).subscribe(null, _ -> {});
+        cluster.advance(ofSeconds(3));
+        cluster.heal();
+        cluster.advance(ofSeconds(30));
+
+        assertThat(shown).containsExactlyInAnyOrder(Map.of(), first, lost, third);
+    }
+
+    @Test
+    void mirrorThatHasAllOfTheLastWriterLeavesUnchangedRowsAlone() {
+        List<Topic<String, String>> copies = cluster.topics(PLAIN);
+        cluster.await(copies.get(0).mirrorMaps(Flux.just(Map.of("a", "1", "b", "1"))));
+        cluster.runUntilConverged();
+
+        cluster.await(copies.get(1).mirrorMaps(Flux.just(Map.of("a", "1", "b", "2"))));
+
+        assertThat(Objects.requireNonNull(copies.get(1).entry("a")).origin().name())
+                .isEqualTo("n1");
+        assertThat(copies.get(1).get("b")).isEqualTo("2");
+    }
+
+    @Test
+    void mirrorCorrectsLateRowsInOneStep() {
+        List<Topic<String, String>> copies = cluster.topics(PLAIN);
+        copies.get(0).mirrorMaps(Flux.just(step(1, 2)).concatWith(Flux.never())).subscribe(null, _ -> {});
+        cluster.advance(ofSeconds(5));
+        cluster.partition("n2");
+        copies.get(1).putAll(step(2, 100)).block();
+        cluster.advance(ofMinutes(1));
+        Set<Integer> sizes = new HashSet<>();
+        copies.get(1).states().subscribe(state -> sizes.add(state.size()), _ -> {});
+
+        cluster.heal();
+        cluster.advance(ofMinutes(1));
+
+        assertThat(sizes).containsExactlyInAnyOrder(100, 2);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void restartBetweenTwoRecordsOfAStepHasAllOfItOrNothing(int storedRecords) {
         cluster.crash("n2");
-        Topic<String, String> topic = cluster.node("n1").topic(ORDERED.durable());
+        Topic<String, String> topic = cluster.node("n1").topic(PLAIN.durable());
         cluster.await(topic.putAll(step(1, KEYS)));
         disks.latency("n1", ofMillis(50), cluster.scheduler());
         int records = disks.records("n1");
@@ -183,14 +377,14 @@ class OrderedTopicTest {
         cluster.crash("n1");
         disks.latency("n1", Duration.ZERO, cluster.scheduler());
 
-        Topic<String, String> restarted = cluster.restart("n1").topic(ORDERED.durable());
+        Topic<String, String> restarted = cluster.restart("n1").topic(PLAIN.durable());
 
         assertThat(restarted.snapshot()).isIn(List.of(step(1, KEYS), step(2, KEYS)));
     }
 
     @Test
     void readerNamesTheWriterOfAStepThatDoesNotArrive() {
-        List<Topic<String, String>> copies = cluster.topics(ORDERED);
+        List<Topic<String, String>> copies = cluster.topics(PLAIN);
         cluster.advance(ofSeconds(5));
         cluster.bandwidth("n2", 30_000);
         copies.get(0).putAll(step(1, KEYS)).block();
@@ -231,8 +425,7 @@ class OrderedTopicTest {
             writer.putAll(step(round, KEYS)).block();
             cluster.advance(ofSeconds(17));
             most = Math.max(
-                    most,
-                    ((LocalTopic<?, ?>) reader).replica().capacity().occupancy().heapBytes());
+                    most, ((LocalTopic<?, ?>) reader).topicWriter().heapBudget().stagedBytes());
             cluster.partition("n2");
             cluster.advance(ofSeconds(30));
             cluster.heal();
