@@ -5,12 +5,18 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.examples.cli.DumpLines.Content;
 import io.fluxgossip.examples.cli.DumpLines.Line;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.model.internal.Names;
+import io.fluxgossip.protocol.store.StagedSegments;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Flux;
@@ -23,7 +29,10 @@ import tools.jackson.databind.node.ObjectNode;
                 + " when the members that have it open hold all. Replaces newer values too, and deletes nothing.")
 final class ImportCommand extends TopicCommand {
 
-    /** Number of values after which the command waits for the members, and reports its progress. */
+    /**
+     * Number of values for which the members get the time limit once. An import that is too large for one step waits
+     * for them after that many, and reports its progress.
+     */
     private static final int BATCH = 10_000;
 
     @Parameters(
@@ -51,13 +60,16 @@ final class ImportCommand extends TopicCommand {
         if (current.stream().anyMatch(line -> line.expires() == null && line.ttlMillis() == 0)) {
             observed.warnOfLifetime(topic(), "values without one in the file never end");
         }
-        for (int from = 0; from < current.size(); from += BATCH) {
-            int to = Math.min(from + BATCH, current.size());
+        boolean isOneStep = current.size() <= StagedSegments.MAX_STEP_WRITES;
+        if (!isOneStep) {
+            observed.warn("the import is not one step, which has at most " + StagedSegments.MAX_STEP_WRITES
+                    + " values; readers see it arrive in parts");
+        }
+        int stepSize = isOneStep ? current.size() : BATCH;
+        for (int from = 0; from < current.size(); from += stepSize) {
+            int to = Math.min(from + stepSize, current.size());
             try {
-                observed.confirmAll(
-                        topic,
-                        Flux.fromIterable(current.subList(from, to))
-                                .concatMap(line -> topic.put(line.key(), line.value(), lifetimeOf(line))));
+                importStep(observed, topic, current.subList(from, to));
             } catch (CommandFailedException failure) {
                 throw new CommandFailedException(from + " of " + current.size()
                         + " values are imported, and some of the next " + (to - from) + " may be ("
@@ -73,6 +85,24 @@ final class ImportCommand extends TopicCommand {
                 .put("skipped", content.skipped());
         out.line(result.put("result", current.size() + " values are imported"), "result");
         return 0;
+    }
+
+    private static void importStep(ObservedCluster observed, Topic<Bytes, Bytes> topic, List<Line> lines) {
+        Map<Bytes, Bytes> values = new LinkedHashMap<>();
+        Map<Bytes, Put> lifetimes = new HashMap<>();
+        for (Line line : lines) {
+            values.put(line.key(), line.value());
+            lifetimes.put(line.key(), lifetimeOf(line));
+        }
+        Version last = observed.writeStep(topic, values, key -> lifetimes.getOrDefault(key, Put.plain()))
+                .blockOptional()
+                .orElseThrow();
+        Flux<Version> writes = Flux.fromIterable(lines)
+                .mapNotNull(line -> topic.entry(line.key()))
+                .map(Entry::version)
+                .filter(version -> version.origin().equals(last.origin()))
+                .concatWithValues(last);
+        observed.confirmAll(topic, writes, Math.ceilDiv(lines.size(), BATCH));
     }
 
     /** A member reports a value beyond its {@code maxEntryBytes} like a full topic, and does not name the key. */
