@@ -9,13 +9,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each public type and method has a description. */
 class DescriptionsTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"gossip-api", "gossip-rsocket"})
+    @MethodSource("io.fluxgossip.compatibility.Build#libraries")
     void eachPublicTypeAndMethodIsDescribed(String module) throws IOException {
         Descriptions descriptions = Descriptions.of(
                 Build.ROOT.resolve(module + "/src/main/java"), PublishedJar.publicPackages(Build.jar(module)));

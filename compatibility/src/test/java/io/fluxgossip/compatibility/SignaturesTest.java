@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each change of the public API shows in a file of the repository, and so in a review. */
 class SignaturesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"gossip-api", "gossip-rsocket"})
+    @MethodSource("io.fluxgossip.compatibility.Build#libraries")
     void signatureFileMatchesJar(String module) throws Exception {
         List<String> built = Signatures.of(Build.jar(module));
         Path written = Files.createDirectories(Path.of("target/api")).resolve(module + ".txt");

@@ -6,7 +6,6 @@ import io.fluxgossip.compatibility.NeedsRelease;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,11 +21,7 @@ class MixedStormTest {
     /** The classes of both versions. A loader counts the generations of its nodes, so each thread has its own. */
     private record Versions(VersionLoader release, VersionLoader today) {
         static Versions load() {
-            try {
-                return new Versions(VersionLoader.ofRelease(), VersionLoader.ofThisBuild());
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            }
+            return new Versions(VersionLoader.ofRelease(), VersionLoader.ofThisBuild());
         }
     }
 
