@@ -6,8 +6,6 @@ import io.fluxgossip.Member;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.examples.page.ShortText;
-import io.fluxgossip.model.NodeClosedException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +18,6 @@ import reactor.core.publisher.Flux;
  * another one when that node stops.
  */
 final class ConvergedTopic implements AutoCloseable {
-
-    private static final Duration RESUBSCRIBE_AFTER = Duration.ofMillis(400);
 
     private final TextSpec spec;
     private final Disposable subscription;
@@ -45,13 +41,13 @@ final class ConvergedTopic implements AutoCloseable {
 
     ConvergedTopic(Fleet fleet, TextSpec spec) {
         this.spec = spec;
-        this.subscription = Flux.defer(() -> Flux.fromIterable(fleet.up()).take(1))
-                .map(Reader::new)
-                .doOnNext(first -> reader = first)
-                .flatMap(Reader::read)
-                .onErrorComplete(NodeClosedException.class)
-                .repeatWhen(stopped -> stopped.delayElements(RESUBSCRIBE_AFTER))
-                .subscribe();
+        this.subscription = fleet.onNodeThatIsUp(List::getFirst, this::read).subscribe();
+    }
+
+    private Flux<Object> read(GossipNode node) {
+        Reader next = new Reader(node);
+        reader = next;
+        return next.read();
     }
 
     String name() {
@@ -81,7 +77,7 @@ final class ConvergedTopic implements AutoCloseable {
             this.node = node;
         }
 
-        Flux<?> read() {
+        Flux<Object> read() {
             Flux<?> states =
                     spec.on().apply(node).topic().converged(Ack.holders()).doOnNext(next -> state = next);
             Flux<?> failures = node.members()

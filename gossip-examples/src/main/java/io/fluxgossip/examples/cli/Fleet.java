@@ -5,6 +5,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.RSocketSpec;
 import io.fluxgossip.testing.FaultyNetwork;
@@ -15,12 +16,16 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The nodes of one cluster in this JVM, {@code node-1} and so on, on sockets of the loopback interface. */
 final class Fleet implements AutoCloseable {
+
+    /** Time from the end of a node's stream until another node is chosen for it. */
+    private static final Duration RESUBSCRIBE_AFTER = Duration.ofMillis(400);
 
     private final UnaryOperator<RSocketGossip> guard;
     private final FaultyNetwork network = new FaultyNetwork();
@@ -74,6 +79,20 @@ final class Fleet implements AutoCloseable {
             throw new IllegalArgumentException("No node is up. Choose a node, and click “Start again”.");
         }
         return up;
+    }
+
+    /**
+     * Emits the elements of a stream on one node, and continues on another node when that one stops. Never completes.
+     *
+     * @param choice selects one of the nodes that are up, of which there is at least one
+     */
+    <T> Flux<T> onNodeThatIsUp(Function<List<GossipNode>, GossipNode> choice, Function<GossipNode, Flux<T>> stream) {
+        return Mono.fromSupplier(this::up)
+                .filter(up -> !up.isEmpty())
+                .map(choice)
+                .flatMapMany(stream)
+                .onErrorComplete(NodeClosedException.class)
+                .repeatWhen(stopped -> stopped.delayElements(RESUBSCRIBE_AFTER));
     }
 
     /** Returns whether a node with this name was ever started. */
