@@ -4,7 +4,8 @@ import { NO_NODE, duration, list, short, textOf, write } from './text.js';
 
 const byId = id => document.getElementById(id);
 
-export function show(step, outcome, { uses }) {
+export function show(step, outcome, view) {
+  const { uses } = view;
   byId('result').hidden = !uses;
   if (!uses) {
     return;
@@ -15,7 +16,8 @@ export function show(step, outcome, { uses }) {
   for (const id of ['ranking', 'costs', 'convergence']) {
     byId(id).hidden = id !== (step.result ?? 'convergence');
   }
-  showRanking(uses);
+  showRanking(uses.rooms);
+  write(byId('move'), movesOf(view));
   for (const [column, mode] of ['sync', 'async'].entries()) {
     costOf(uses.costs[mode]).forEach((text, row) => write(byId('costs').tBodies[0].rows[row].cells[column + 1], text));
   }
@@ -31,7 +33,7 @@ export function costOf(cost) {
   ];
 }
 
-function showRanking({ rooms, lastMove }) {
+function showRanking(rooms) {
   byId('rooms').replaceChildren(...rooms.ranking.map(({ name, users }) => {
     const item = document.createElement('li');
     const bar = document.createElement('i');
@@ -40,7 +42,23 @@ function showRanking({ rooms, lastMove }) {
     item.append(Object.assign(document.createElement('span'), { textContent: name }), bar, String(users));
     return item;
   }));
-  write(byId('move'), rooms.node === '' ? '' : `${lastMove}. The ranking is that of ${rooms.node}.`);
+}
+
+/** Names the last move and the node that ranks, and says why the ranking misses moves if it does. */
+function movesOf({ uses: { rooms, lastMove }, nodes }) {
+  const up = nodes.filter(node => node.isUp);
+  if (up.length === 0) {
+    return NO_NODE;
+  }
+  if (rooms.node === '') {
+    return 'No users are moving: each step of the guide ends the writes of the one before.';
+  }
+  const reader = nodes.find(node => node.name === rooms.node);
+  const silent = up.filter(node => node !== reader && (node.state === 'paused' || node.side !== reader?.side));
+  const reason = !reader?.isUp ? ', which is not up'
+    : reader.state === 'paused' ? ', which is paused and receives no moves of other nodes'
+      : silent.length > 0 ? `, which is cut off from ${list(silent.map(node => node.name))}` : '';
+  return `${lastMove}. The ranking is that of ${rooms.node}${reason}.`;
 }
 
 function showConvergence(converged) {

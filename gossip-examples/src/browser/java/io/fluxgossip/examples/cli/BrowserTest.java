@@ -151,6 +151,17 @@ abstract class BrowserTest {
         awaitStep(step);
     }
 
+    /** Makes the guide continue after this step, as it does after a reload. */
+    final void skipGuideTo(int step) {
+        page.evaluate(
+                "done => sessionStorage.setItem(`guide ${location.pathname}`, JSON.stringify(Array(done).fill('')))",
+                step);
+        page.reload();
+        page.waitForSelector("#picture .node");
+        page.click("#more > summary");
+        page.click("#disturb > summary");
+    }
+
     /** Waits until this step of the guide has ended, and asserts that it has a result. */
     final void awaitStep(int step) {
         page.waitForFunction(

@@ -2,7 +2,12 @@ package io.fluxgossip.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.model.Address;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Follows the page's guide after other writes, across reloads, with the keyboard, and without nodes. */
 class GuideInBrowserTest extends BrowserTest {
@@ -53,9 +58,7 @@ class GuideInBrowserTest extends BrowserTest {
 
     @Test
     void captionsFollowTheStateAfterAWaitAndAnotherWrite() {
-        page.evaluate("() => sessionStorage.setItem(`guide ${location.pathname}`, JSON.stringify([1, 2, 3]))");
-        page.reload();
-        page.waitForSelector("#picture .node");
+        skipGuideTo(3);
         advanceGuide(4);
         awaitText("outcome", "stayed blue");
 
@@ -125,5 +128,56 @@ class GuideInBrowserTest extends BrowserTest {
         awaitText("agreement", "All 2 nodes");
         advanceGuide(1);
         assertColours("blue", "blue");
+    }
+
+    @Test
+    void rankingGoesOnAfterMinutesAndWithoutItsNodeAndSaysWhyItMissesMoves() {
+        VirtualTimeScheduler timer = VirtualTimeScheduler.create();
+        page.navigate("about:blank");
+        server.close();
+        server = DemoCommand.page(fleet, DemoCommand.watch(fleet), new Address("127.0.0.1", 0), timer);
+        page.navigate(server.url());
+        skipGuideTo(1);
+        advanceGuide(2);
+        awaitText("move", "The ranking is that of node-5.");
+
+        timer.advanceTimeBy(Duration.ofMinutes(3));
+        assertRankingFollowsWrites("attic", timer);
+
+        perform("nodes", "node-5", "kill");
+        awaitText("move", "The ranking is that of node-4.");
+        assertRankingFollowsWrites("cellar", timer);
+
+        perform("nodes", "node-4", "pause");
+        awaitText("move", "node-4, which is paused");
+        perform("nodes", "node-4", "resume");
+        click("network", "cut");
+        awaitText("move", "node-4, which is cut off from node-1 and node-2.");
+    }
+
+    /** Puts all users into a room, and waits until the ranking has that room, and until the guide has emptied it. */
+    private void assertRankingFollowsWrites(String room, VirtualTimeScheduler timer) {
+        Topic<String, String> rooms = node("node-1").topic(ThreeUses.ROOMS);
+        rooms.keys().forEach(user -> rooms.put(user, room).block(LIMIT));
+        awaitText("rooms", room);
+        Await.until("all users have left the " + room, LIMIT, () -> {
+            timer.advanceTimeBy(Duration.ofSeconds(1));
+            return !String.valueOf(page.textContent("#rooms")).contains(room);
+        });
+    }
+
+    @Test
+    void pricesAreWrittenAndMeasuredAfterTheirWriterAndReaderHaveStopped() {
+        page.evaluate("async () => (await import('./actions.js')).act({ do: 'prices' })");
+        page.evaluate("() => { new EventSource('frames').onmessage = event => {"
+                + " window.measured = JSON.parse(event.data).uses.costs.sync?.writes; }; }");
+        page.waitForFunction("() => window.measured > 0");
+
+        perform("nodes", "node-1", "kill");
+        perform("nodes", "node-5", "kill");
+
+        awaitText("agreement", "Stopped: node-1 and node-5.");
+        page.waitForFunction("before => window.measured > before + 50", page.evaluate("() => window.measured"));
+        assertThat(page.textContent("#costs")).doesNotContain("-");
     }
 }

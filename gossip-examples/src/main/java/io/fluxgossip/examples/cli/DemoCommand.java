@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** The command {@code gossip demo}, which runs a whole cluster in one process. */
 @Command(
@@ -125,7 +127,12 @@ final class DemoCommand implements Callable<Integer> {
 
     /** Serves the page of a fleet, with actions enabled. */
     static PageServer page(Fleet fleet, Watch watch, Address http) {
-        PageActions actions = new PageActions(fleet, watch, TOPICS, MAX_NODES);
+        return page(fleet, watch, http, Schedulers.parallel());
+    }
+
+    /** Serves the page of a fleet, whose guide paces its writes with this timer. */
+    static PageServer page(Fleet fleet, Watch watch, Address http, Scheduler timer) {
+        PageActions actions = new PageActions(fleet, watch, TOPICS, MAX_NODES, timer);
         try {
             return BadArgumentException.check(() -> PageServer.withControls(http, watch, actions, new PageSimulator()));
         } catch (BadArgumentException cannotListen) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** The actions that the page offers for the nodes of the demo. */
 final class PageActions implements Actor {
@@ -30,12 +31,12 @@ final class PageActions implements Actor {
     private final int maxNodes;
     private final ThreeUses uses;
 
-    PageActions(Fleet fleet, Watch watch, List<TextSpec> specs, int maxNodes) {
+    PageActions(Fleet fleet, Watch watch, List<TextSpec> specs, int maxNodes, Scheduler timer) {
         this.fleet = fleet;
         this.watch = watch;
         this.specs = specs;
         this.maxNodes = maxNodes;
-        this.uses = new ThreeUses(fleet, watch);
+        this.uses = new ThreeUses(fleet, watch, timer);
     }
 
     @Override

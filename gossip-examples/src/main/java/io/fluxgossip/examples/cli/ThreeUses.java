@@ -15,6 +15,7 @@ import io.fluxgossip.examples.page.Readings;
 import io.fluxgossip.examples.page.ShortText;
 import io.fluxgossip.examples.page.Watch;
 import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,6 +34,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** The writes and subscriptions behind the guide and the race of the page. They run on the nodes of the demo. */
 final class ThreeUses implements AutoCloseable {
@@ -50,11 +53,12 @@ final class ThreeUses implements AutoCloseable {
     /** The form of the prices that the guide writes. A user may write any text to the same key. */
     private static final Pattern OWN_PRICE = Pattern.compile("\\d{1,18}");
 
-    /** Time after which the writes of a step end, in case the page was closed. */
-    private static final Duration LONGEST_STEP = Duration.ofMinutes(2);
+    /** Number of recent prices whose delay can still be measured: those of two minutes. */
+    private static final int MAX_UNSEEN_PRICES = 12_000;
 
     private final Fleet fleet;
     private final Watch watch;
+    private final Scheduler timer;
     private final Disposable.Swap step = Disposables.swap();
     private final AtomicLong lastPrice = new AtomicLong();
     private final AtomicLong races = new AtomicLong();
@@ -101,9 +105,11 @@ final class ThreeUses implements AutoCloseable {
         }
     }
 
-    ThreeUses(Fleet fleet, Watch watch) {
+    /** @param timer paces the writes of the steps */
+    ThreeUses(Fleet fleet, Watch watch, Scheduler timer) {
         this.fleet = fleet;
         this.watch = watch;
+        this.timer = timer;
         this.converged = new ConvergedTopic(fleet, TextSpec.plain(Demo.FLAGS));
     }
 
@@ -125,9 +131,22 @@ final class ThreeUses implements AutoCloseable {
         }
     }
 
-    /** Moves users on all nodes in turn, and ranks the rooms on the last node. */
+    /** Moves users on all nodes in turn, and ranks the rooms on the last node that is up. */
     String compose() {
-        GossipNode reader = last();
+        fleet.requireUp();
+        Flux<?> results = fleet.onNodeThatIsUp(List::getLast, ThreeUses::rank).doOnNext(latest -> rooms = latest);
+        Flux<Long> later = ticks(MOVE_EVERY).map(tick -> USERS + tick);
+        Flux<?> moves =
+                Flux.range(0, USERS).map(Long::valueOf).concatWith(later).concatMap(this::move);
+        watch.show(ROOMS.name(), user(0));
+        return begin(results, moves, "users move between rooms");
+    }
+
+    private Flux<Long> ticks(Duration period) {
+        return Flux.interval(period, timer).onBackpressureDrop();
+    }
+
+    private static Flux<Rooms> rank(GossipNode reader) {
         Topic<String, String> topic = reader.topic(ROOMS);
         View<String, Long> perRoom = topic.view().countBy((user, room) -> room);
         Flux<List<Room>> ranking = perRoom.top(ROOM_NAMES.size(), comparingByValue(reverseOrder()))
@@ -136,46 +155,50 @@ final class ThreeUses implements AutoCloseable {
                         .toList());
         Flux<Boolean> hasAllUsers = topic.states()
                 .map(state -> IntStream.range(0, USERS).allMatch(number -> state.get(user(number)) != null));
-        Flux<?> results = Flux.combineLatest(
-                        ranking,
-                        hasAllUsers,
-                        (top, all) -> new Rooms(top, reader.id().name(), all))
-                .doOnNext(latest -> rooms = latest);
-        Flux<?> moves = Flux.concat(
-                        Flux.range(0, USERS), Flux.range(USERS, Short.MAX_VALUE).delayElements(MOVE_EVERY))
-                .concatMap(this::move);
-        watch.show(ROOMS.name(), user(0));
-        return begin(results, moves, "users move between rooms");
+        return Flux.combineLatest(
+                ranking, hasAllUsers, (top, all) -> new Rooms(top, reader.id().name(), all));
     }
 
-    private static String user(int number) {
+    private static String user(long number) {
         return "user-" + (1 + number % USERS);
     }
 
-    private Mono<Version> move(int number) {
+    private Mono<Version> move(long number) {
         List<GossipNode> up = fleet.up();
         if (up.isEmpty()) {
             return Mono.empty();
         }
-        GossipNode node = up.get(number % up.size());
+        GossipNode node = up.get(Math.floorMod(number, up.size()));
         String room = ROOM_NAMES.get(ThreadLocalRandom.current().nextInt(ROOM_NAMES.size()));
         lastMove = user(number) + " enters the " + room + " on " + node.id().name();
-        return node.topic(ROOMS).put(user(number), room);
+        return put(node, ROOMS, user(number), room);
     }
 
-    /** Writes a price on the first node all the time, and measures what that costs in the current mode. */
+    /** Writes a value. The result is empty if the node has stopped meanwhile. */
+    private static Mono<Version> put(GossipNode node, TopicSpec<String, String> topic, String key, String value) {
+        return Mono.defer(() -> node.topic(topic).put(key, value)).onErrorComplete(GossipException.class);
+    }
+
+    /** Writes a price on the first node that is up all the time, and measures what that costs in its current mode. */
     String writePrices() {
-        Topic<String, String> writer = fleet.requireUp().get(0).topic(PRICES);
         Map<String, Cost> measured = new ConcurrentHashMap<>();
-        Consumer<Cost> add = cost -> measured.merge(ModeName.of(writer.mode()).toString(), cost, Cost::plus);
+        AtomicReference<Mode> mode =
+                new AtomicReference<>(fleet.requireUp().getFirst().topic(PRICES).mode());
+        Consumer<Cost> add = cost -> measured.merge(ModeName.of(mode.get()).toString(), cost, Cost::plus);
         NavigableMap<Long, Long> unseenSince = new ConcurrentSkipListMap<>();
-        Flux<?> writes = Flux.interval(PRICE_EVERY).onBackpressureDrop().concatMap(tick -> {
-            long price = lastPrice.incrementAndGet();
-            unseenSince.put(price, System.nanoTime());
-            return writer.put(PRICE, Long.toString(price));
-        });
-        Flux<?> delays = last().topic(PRICES)
-                .value(PRICE)
+        Flux<?> modes = fleet.onNodeThatIsUp(
+                        List::getFirst, writer -> writer.topic(PRICES).modes())
+                .doOnNext(mode::set);
+        Flux<?> writes = ticks(PRICE_EVERY)
+                .concatMap(tick -> Mono.justOrEmpty(fleet.up().stream().findFirst()))
+                .concatMap(writer -> {
+                    long price = lastPrice.incrementAndGet();
+                    unseenSince.put(price, System.nanoTime());
+                    unseenSince.remove(price - MAX_UNSEEN_PRICES);
+                    return put(writer, PRICES, PRICE, Long.toString(price));
+                });
+        Flux<?> delays = fleet.onNodeThatIsUp(
+                        List::getLast, reader -> reader.topic(PRICES).value(PRICE))
                 .flatMap(Mono::justOrEmpty)
                 .filter(OWN_PRICE.asMatchPredicate())
                 .map(Long::valueOf)
@@ -192,6 +215,9 @@ final class ThreeUses implements AutoCloseable {
                 .elapsed()
                 .buffer(2, 1)
                 .filter(pair -> pair.size() == 2)
+                // The totals fall when a node stops, since its meters are removed.
+                .filter(pair ->
+                        pair.get(1).getT2().bytes() >= pair.get(0).getT2().bytes())
                 .doOnNext(pair -> {
                     Traffic before = pair.get(0).getT2();
                     Traffic after = pair.get(1).getT2();
@@ -205,7 +231,7 @@ final class ThreeUses implements AutoCloseable {
         costs = measured;
         followConverged(TextSpec.plain(Demo.FLAGS));
         watch.show(PRICES.name(), PRICE);
-        return begin(Flux.merge(delays, traffic), writes, "100 prices a second are written");
+        return begin(Flux.merge(modes, delays, traffic), writes, "100 prices a second are written");
     }
 
     /** Writes the same value to two topics, of which one begins in sync mode and the other in async mode. */
@@ -222,17 +248,9 @@ final class ThreeUses implements AutoCloseable {
                         + topics.stream().map(Topic::name).collect(Collectors.joining(" and "))));
     }
 
-    private GossipNode last() {
-        List<GossipNode> up = fleet.requireUp();
-        return up.getLast();
-    }
-
-    /** Replaces the running step. A step also ends when one of its nodes is stopped. */
+    /** Replaces the running step. The new one runs until it is replaced or stopped in turn. */
     private String begin(Flux<?> subscriptions, Flux<?> writes, String description) {
-        step.update(Flux.merge(subscriptions, writes)
-                .take(LONGEST_STEP)
-                .onErrorComplete(GossipException.class)
-                .subscribe());
+        step.update(Flux.merge(subscriptions, writes).subscribe());
         return description;
     }
 
