@@ -1,8 +1,8 @@
 // How names and times are written on the page.
 
-/** The names of these nodes, or their number if there are many. */
-export function list(names) {
-  return names.length > 4 ? `${names.length} nodes`
+/** The names of these nodes, or their number if there are more than `most`. */
+export function list(names, most = 4) {
+  return names.length > most ? `${names.length} nodes`
     : names.length < 2 ? names.join('')
       : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

@@ -75,21 +75,22 @@ function showValue(id, text, value) {
   byId(id).style.setProperty('--value', value === null ? 'var(--line)' : colourOf(value));
 }
 
-/** Says which nodes lack the value, for which converged() waits, and which it has given up. */
-function sentencesOf({ holder, held, reader, members, lacking, awaited, failed, isEmitted }) {
+/** Says which nodes lack the value, for which converged() waits, and which it does not count. */
+function sentencesOf({ holder, held, reader, members, lacking, awaited, uncounted, isEmitted }) {
   const sentences = [];
+  const value = `“${short(textOf(held))}”`;
   // The reader does not wait for a write of a node that is not its member.
   if (!isEmitted && (holder === reader || members.includes(holder))) {
     sentences.push(awaited.length > 0 ? `converged() waits for ${list(awaited)}.`
       : lacking.includes(reader) ? `converged() waits until the write reaches ${reader}.` : 'converged() waits for confirmations.');
   }
   if (lacking.length === 0) {
-    sentences.push(held === null ? 'No node that is up has this key.' : 'Every node that is up holds this value.');
+    sentences.push(held === null ? 'No node that is up has this key.' : `Every node that is up holds ${value}.`);
   } else {
-    sentences.push(`${list(lacking)} ${lacking.length === 1 ? 'lacks' : 'lack'} this ${held === null ? 'removal' : 'value'}.`);
+    sentences.push(`${list(lacking)} ${lacking.length === 1 ? 'lacks' : 'lack'} ${held === null ? 'the removal' : value}.`);
   }
-  if (failed.length > 0) {
-    sentences.push(`converged() does not wait for members that ${reader} regards as failed: ${list(failed)}.`);
+  if (reader && uncounted.length > 0) {
+    sentences.push(`converged() does not count ${list(uncounted, Infinity)}, which ${reader} regards as failed or has not met.`);
   }
   return sentences;
 }

@@ -42,7 +42,7 @@ function isShown(write, nodes) {
  *
  * @returns what converged() has emitted, and: `held`, the value on the node `holder`, which is the writer while that is
  *     up; `lacking`, the nodes that are up and have another value; `awaited`, the members of the reader that cannot
- *     confirm what the reader holds
+ *     confirm what the reader holds; `uncounted`, the nodes that are not its members
  */
 function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
   const { topic, reader, members } = converged;
@@ -57,8 +57,9 @@ function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
   const isSilent = name => paused.includes(reader) || paused.includes(name) || !reachable.includes(name);
   const isBehindReader = name => lacking.includes(name) && !lacking.includes(reader);
   const awaited = nodes.map(node => node.name).filter(name => members.includes(name) && (isSilent(name) || isBehindReader(name)));
+  const uncounted = nodes.map(node => node.name).filter(name => name !== reader && !members.includes(name));
   const isEmitted = converged.hasState && converged.value === held;
-  return { ...converged, key, holder: holder?.name, held, lacking, awaited, isEmitted };
+  return { ...converged, key, holder: holder?.name, held, lacking, awaited, uncounted, isEmitted };
 }
 
 /** The number of nodes that hold each state of a topic. */

@@ -26,7 +26,7 @@ class ConvergedCardTest extends BrowserTest {
 
     private void awaitConverged(String value) {
         page.waitForFunction("value => document.getElementById('converged').textContent === value", value);
-        awaitText("waiting", "Every node that is up holds this value.");
+        awaitText("waiting", "Every node that is up holds “" + value + "”.");
     }
 
     /** The pause keeps the write on its writer for longer than the next exchange would. */
@@ -40,7 +40,7 @@ class ConvergedCardTest extends BrowserTest {
 
         write("node-3", "new");
 
-        awaitText("waiting", "node-1, node-2, node-4 and node-5 lack this value.");
+        awaitText("waiting", "node-1, node-2, node-4 and node-5 lack “new”.");
         assertThat(page.innerText("#convergence"))
                 .containsSubsequence("colour in flags, as node-3 holds it", "new", "on node-1 has emitted", "old")
                 .doesNotContain("failed");
@@ -57,12 +57,21 @@ class ConvergedCardTest extends BrowserTest {
         write("node-1", "left");
         write("node-5", "right");
 
-        awaitText("waiting", "converged() waits for node-3, node-4 and node-5. node-1 and node-2 lack this value.");
+        awaitText("waiting", "converged() waits for node-3, node-4 and node-5. node-1 and node-2 lack “right”.");
 
         awaitMembersOfReader("node-2");
-        awaitText("waiting", "node-1 regards as failed: node-3, node-4 and node-5.");
+        awaitText("waiting", "does not count node-3, node-4 and node-5, which node-1 regards as failed");
         awaitText("converged", "left");
         assertThat(page.textContent("#waiting")).doesNotContain("waits");
+
+        write("node-2", "visits", "home", "1");
+        awaitText("held-by", "home in visits");
+        assertThat(page.textContent("#waiting"))
+                .as("a subscription that began after the failures")
+                .contains("does not count node-3, node-4 and node-5, which node-1");
+
+        perform("nodes", "node-1", "kill");
+        awaitText("waiting", "node-3, node-4 and node-5, which node-2 regards as failed");
     }
 
     @Test
@@ -71,7 +80,7 @@ class ConvergedCardTest extends BrowserTest {
         write("node-2", "later");
 
         awaitMembersOfReader("node-2", "node-3", "node-5");
-        awaitText("waiting", "does not wait for members that node-1 regards as failed: node-4.");
+        awaitText("waiting", "does not count node-4, which node-1 regards as failed");
         awaitConverged("later");
 
         perform("nodes", "node-4", "start");
@@ -88,7 +97,7 @@ class ConvergedCardTest extends BrowserTest {
         write("node-1", "flags", "shape", "round");
 
         awaitText("held-by", "shape in flags");
-        awaitText("waiting", "converged() waits for node-5. node-5 lacks this value.");
+        awaitText("waiting", "converged() waits for node-5. node-5 lacks “round”.");
         assertThat(page.textContent("#held")).isEqualTo("round");
         assertThat(page.textContent("#converged")).isEqualTo("no value");
         assertThat(node("node-5").topic(Demo.FLAGS).containsKey("shape")).isFalse();
@@ -115,7 +124,7 @@ class ConvergedCardTest extends BrowserTest {
 
         write("node-1", beginning + "2");
 
-        awaitText("waiting", "converged() waits for node-5. node-5 lacks this value.");
+        awaitText("waiting", "converged() waits for node-5. node-5 lacks “vvv");
         awaitText("agreement", "colour has 2 states");
         assertThat(node("node-5").topic(Demo.FLAGS).get("colour")).endsWith("1");
     }
