@@ -103,6 +103,7 @@ const STEPS = [
       await writeBlue();
       await until(isSettled);
       await act({ do: 'pause', node: up(view).at(-1).name });
+      await until(({ nodes }) => nodes.some(node => node.state === 'paused'));
       await put(up(view)[0].name, 'pink');
     },
     isDone: view => haveAll(up(view).slice(0, -1), 'pink') && view.uses.converged.awaited.includes(up(view).at(-1).name),
@@ -127,6 +128,7 @@ const STEPS = [
     async act(view) {
       await begin();
       await act({ do: 'cut' });
+      await until(({ sides }) => sides.length > 1);
       await put(up(view)[0].name, 'green');
       await put(up(view).at(-1).name, 'orange');
     },

@@ -1,64 +1,49 @@
-// Lists what happened while this page was open: writes, cuts, and nodes that stopped or started.
+// Lists the recent writes of the chosen topic, together with cuts and with nodes that have stopped or started.
 import { write } from './text.js';
 
 const MAX_ENTRIES = 8;
 
-const entries = document.getElementById('log');
+const list = document.getElementById('log');
 
-/** The entry of each write that is listed, by its number. */
-const writes = new Map();
-
-let lastWrite = 0;
+/** The last changes of nodes and of the network since this page was opened, each with its time and text. */
+let changes = [];
 
 let before;
 
-export function follow(view) {
-  for (const [number, fate] of view.fates) {
-    if (number > lastWrite) {
-      writes.set(number, add());
-      lastWrite = number;
-    }
-    if (writes.has(number)) {
-      setText(writes.get(number), fate.text);
-    }
-  }
-  const states = new Map(view.nodes.map(node => [node.name, node.state]));
-  const sides = view.sides.map(side => side.join(', ')).join(' | ');
-  if (before) {
-    if (sides !== before.sides) {
-      setText(add(), sides === '' ? 'The network is whole again.' : `The network is cut: ${sides}`);
-    }
-    for (const [name, state] of states) {
-      if (before.states.get(name) !== state) {
-        setText(add(), `${name} is ${state}`);
-      }
-    }
-  }
+/** Records how the nodes and the network in a live frame differ from those in the frame before it. */
+export function note({ nodes, network }) {
+  const states = new Map(nodes.map(node => [node.name, network.paused.includes(node.name) ? 'paused' : node.state]));
+  const sides = network.sides.length > 1 ? network.sides.map(side => side.join(', ')).join(' | ') : '';
+  const texts = before ? differences(before, { states, sides }) : [];
+  changes = [...changes, ...texts.map(text => ({ time: Date.now(), text }))].slice(-MAX_ENTRIES);
   before = { states, sides };
 }
 
-/** Clears the log, for a switch to another topic or between a recording and the live cluster. */
-export function clear() {
-  entries.replaceChildren();
-  writes.clear();
-  lastWrite = 0;
-  before = undefined;
+function differences(earlier, { states, sides }) {
+  return [
+    ...sides === earlier.sides ? [] : [sides === '' ? 'The network is whole again.' : `The network is cut: ${sides}`],
+    ...[...states].filter(([name, state]) => earlier.states.get(name) !== state).map(([name, state]) => `${name} is ${state}`),
+    ...[...earlier.states.keys()].filter(name => !states.has(name)).map(name => `${name} is no longer a member`),
+  ];
+}
+
+/** Shows the newest entries. The frame of a recording brings its own changes. */
+export function show(frame, view) {
+  const entries = [...frame.changes ?? changes, ...view.fates.values()]
+    .sort((one, other) => one.time - other.time).slice(-MAX_ENTRIES).reverse();
+  while (list.children.length > entries.length) {
+    list.lastElementChild.remove();
+  }
+  entries.forEach(({ time, text }, place) => {
+    const item = list.children[place] ?? add();
+    write(item.firstElementChild, new Date(time).toLocaleTimeString('en-GB'));
+    write(item.lastElementChild, text);
+  });
 }
 
 function add() {
   const item = document.createElement('li');
-  const time = document.createElement('time');
-  time.textContent = new Date().toLocaleTimeString('en-GB');
-  item.append(time, document.createElement('span'));
-  entries.prepend(item);
-  if (entries.children.length > MAX_ENTRIES) {
-    const last = entries.lastElementChild;
-    last.remove();
-    writes.forEach((one, number) => one === last && writes.delete(number));
-  }
+  item.append(document.createElement('time'), document.createElement('span'));
+  list.append(item);
   return item;
-}
-
-function setText(item, text) {
-  write(item.lastElementChild, text);
 }

@@ -3,7 +3,7 @@ import { follow as followActions } from './actions.js';
 import { show as showArrivals } from './arrivals.js';
 import { Cluster } from './cluster.js';
 import { follow as followGuide } from './guide.js';
-import { clear as clearLog, follow as followLog } from './log.js';
+import { note as noteChanges, show as showLog } from './log.js';
 import { opened, prepare as preparePlayer } from './player.js';
 import { follow as followRace } from './race.js';
 import { hasSimulator, prepare as prepareSimulator } from './simulator.js';
@@ -26,7 +26,6 @@ function show(frame) {
   const played = opened();
   const isRecording = played !== undefined;
   if (shown && shown.isRecording !== isRecording) {
-    clearLog();
     clearTimeline();
   }
   shown = { frame, isRecording };
@@ -37,7 +36,7 @@ function show(frame) {
   const view = viewOf(frame, topics.value);
   cluster.show(view, frame.links);
   showSummary(frame, view, cluster.slower);
-  followLog(view);
+  showLog(frame, view);
   if (played) {
     showRecording(played, topics.value);
   } else {
@@ -63,12 +62,11 @@ function showSummary(frame, view, slower) {
 }
 
 topics.addEventListener('change', () => {
-  clearLog();
   clearTimeline();
   show(shown.frame);
 });
 
-/** The newest frame that is not drawn yet. Of several frames between two repaints, only the last is parsed. */
+/** The newest frame that is not drawn yet. Of several frames between two repaints, only the last is drawn. */
 let newest;
 
 /** Receives frames, and reconnects when the connection is lost, since browsers give up after some kinds of failure. */
@@ -88,7 +86,8 @@ function listen() {
     if (newest === undefined) {
       requestAnimationFrame(showNewest);
     }
-    newest = event.data;
+    newest = JSON.parse(event.data);
+    noteChanges(newest); // A hidden tab draws nothing, and a recording hides the live frames.
   };
 }
 
@@ -96,7 +95,7 @@ function showNewest() {
   const frame = newest;
   newest = undefined;
   if (!opened()) {
-    show(JSON.parse(frame));
+    show(frame);
   }
 }
 

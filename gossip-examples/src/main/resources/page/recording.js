@@ -9,6 +9,9 @@ const LINES_PER_BATCH = 1000;
 /** Number of writes per topic in a frame, as on a live page. */
 const WRITES = 16;
 
+/** Number of changes of nodes in a frame, which fill the list of what happened. */
+const CHANGES = 8;
+
 export class Recording {
   /** Reads a recording. Throws if the file is not one. */
   static async read(file) {
@@ -37,7 +40,9 @@ export class Recording {
     this.events = events.sort((one, other) => one.at - other.at);
     this.end = events.at(-1).at;
     this.writes = new Map();
+    this.changes = [];
     this.kept = [];
+    const timeOfZero = (Date.parse(events.find(event => event.what === 'begun').when) || 0) - this.begun;
     let state = { nodes: new Map(), links: new Map(), topics: new Map() };
     events.forEach((event, place) => {
       if (place % SNAPSHOT_EVERY === 0) {
@@ -46,7 +51,9 @@ export class Recording {
       if (event.what === 'write') {
         const ofTopic = this.writes.get(event.topic) ?? [];
         this.writes.set(event.topic, ofTopic);
-        ofTopic.push({ number: place, key: event.key ?? 'a key', writer: event.node, ...event });
+        ofTopic.push({ number: place, key: event.key ?? 'a key', writer: event.node, time: timeOfZero + event.at, ...event });
+      } else if (event.what === 'member') {
+        this.changes.push({ at: event.at, time: timeOfZero + event.at, text: `${event.node} is ${event.state}` });
       }
       apply(event, state);
     });
@@ -71,12 +78,14 @@ export class Recording {
       const passedWrites = until(ofTopic, at);
       return ofTopic.slice(Math.max(0, passedWrites - WRITES), passedWrites).map(write => arrived(write, at));
     });
+    const passedChanges = until(this.changes, at);
     return {
       open: false,
       nodes: [...state.nodes.values()],
       links: [...state.links.values()],
       topics: [...state.topics.values()],
       writes,
+      changes: this.changes.slice(Math.max(0, passedChanges - CHANGES), passedChanges),
     };
   }
 }

@@ -4,8 +4,9 @@ import { NO_NODE, duration, list, short, textOf } from './text.js';
 export function viewOf(frame, name) {
   const topic = frame.topics.find(one => one.name === name) ?? { name };
   const states = lettersOf(frame.nodes, name);
-  const writes = frame.writes.filter(one => one.topic === name && (!topic.key || one.key === topic.key));
-  const write = writes.findLast(one => isShown(one, frame.nodes));
+  const ofTopic = frame.writes.filter(one => one.topic === name);
+  const writes = ofTopic.filter(one => !topic.key || one.key === topic.key);
+  const write = writes.findLast(one => topic.merges || isShown(one, frame.nodes));
   const { sides = [], oneWay = false, paused = [] } = frame.network ?? {};
   // Writes cannot be timed from or to a member in another process.
   const hasRemote = frame.nodes.some(node => !node.isLocal && node.state !== 'gone' && node.prints[name] === undefined);
@@ -25,7 +26,7 @@ export function viewOf(frame, name) {
     };
   });
   const view = { topic, nodes, hasRemote, write, uses: frame.uses && { ...frame.uses, converged: convergedOf(frame) }, oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
-  const fates = new Map(writes.map(one => [one.number, fateOf(one, view)]));
+  const fates = new Map(ofTopic.map(one => [one.number, { ...fateOf(one, view, ofTopic), time: one.time }]));
   const isWritten = writes.length > 0 || frame.nodes.some(node => node.keys?.[name] > 0);
   const untimed = !isWritten ? NO_WRITE : hasRemote && topic.key ? receiptsOf(view) : UNTIMED;
   const fate = hasRemote ? { ...untimed, text: fates.get(write?.number)?.text ?? untimed.text } : fates.get(write?.number) ?? untimed;
@@ -118,41 +119,73 @@ function receiptsOf({ topic, nodes }) {
   return { ...UNTIMED, large: `${holding.length} of ${nodes.length}`, small: `nodes have the last write of ${short(topic.key)}` };
 }
 
-/** Describes the progress of a write, as a short figure and as a sentence. */
-function fateOf(write, { topic, nodes, hasRemote, sides, write: last }) {
+/** Says who has written what. A write to a counter or set does not set the value that its key then has. */
+function sentenceOf({ key, value, added, writer }, { merges }) {
+  if (merges) {
+    return added ? `${writer} added ${short(added)} to ${short(key)}` : `${writer} changed ${short(key)}`;
+  }
+  return `${short(key)}${value === undefined ? '' : value === null ? ' removed' : ` = ${short(value)}`}, written by ${writer}`;
+}
+
+/**
+ * Describes the progress of a write, as a short figure and as a sentence.
+ *
+ * @param writes the recent writes of the topic
+ */
+function fateOf(write, view, writes) {
+  const { topic, nodes, hasRemote } = view;
   const arrivals = Object.values(write.arrivals);
   const took = duration(Math.max(0, ...arrivals));
   const expected = write.expected ?? Object.keys(write.arrivals);
   const missing = nodes.filter(node => expected.includes(node.name) && write.arrivals[node.name] === undefined);
-  const what = `${short(write.key)}${write.value === undefined ? '' : write.value === null ? ' removed' : ` = ${short(write.value)}`}`;
+  const what = sentenceOf(write, topic);
   if (hasRemote) {
-    return { ...UNTIMED, text: `${what}, written by ${write.writer}` };
+    return { ...UNTIMED, text: what };
   }
   if (missing.length === 0) {
     return {
       large: took,
       small: `until all ${expected.length} nodes had the last write of ${short(write.key)}`,
-      text: `${what}, written by ${write.writer}: on all ${expected.length} nodes after ${took}`,
+      text: `${what}: on all ${expected.length} nodes after ${took}`,
       isEverywhere: true,
     };
   }
-  const side = nodes.find(node => node.name === write.writer)?.side;
-  const isCurrent = write === last || topic.merges || nodes.some(node => node.isUp && node.value === write.value);
-  const isCutOff = isCurrent && sides.length > 0 && missing.every(node => node.side !== side);
-  // A recording does not say whether a topic merges its writes.
-  const later = { true: 'it counts together with later writes', false: 'a later write has replaced it' }[topic.merges] ?? 'a later write has followed';
-  const reason = isCutOff ? `${missing.length} ${missing.length === 1 ? 'is' : 'are'} cut off`
-    : write !== last ? later
-      : missing.every(node => node.state === 'gone') ? 'the others have stopped'
-        : 'the others do not have it yet';
+  const { reason, brief = reason } = obstacleOf(write, missing.filter(node => node.isUp), view, writes);
   const share = `${arrivals.length} of ${expected.length}`;
   return {
     large: share,
-    small: `nodes have the last write of ${short(write.key)}; ${reason}`,
-    text: `${what}, written by ${write.writer}: on ${share} nodes after ${took}; `
-      + (isCutOff ? `${list(missing.map(node => node.name))} cannot be reached` : reason),
+    small: `nodes have the last write of ${short(write.key)}; ${brief}`,
+    text: `${what}: on ${share} nodes after ${took}; ${reason}`,
     isEverywhere: false,
   };
+}
+
+/**
+ * Says why a write is not on all nodes.
+ *
+ * @param missing the nodes that are up and have not received it
+ */
+function obstacleOf(write, missing, { topic, nodes }, writes) {
+  if (missing.length === 0) {
+    return { reason: 'the others have stopped' };
+  }
+  // A recording says neither where a write was replaced, nor whether a topic merges its writes.
+  if (!write.replacedOn) {
+    const isLast = writes.findLast(other => other.key === write.key) === write;
+    return { reason: isLast ? 'the others do not have it yet' : 'a later write has followed' };
+  }
+  const isReplaced = node => !topic.merges && write.replacedOn.includes(node.name);
+  const holders = nodes.filter(node => node.isUp && write.arrivals[node.name] !== undefined && !isReplaced(node));
+  if (holders.length === 0) {
+    return { reason: nodes.some(isReplaced) ? 'a later write has replaced it' : 'the nodes that had it have stopped' };
+  }
+  if (missing.every(node => holders.every(holder => holder.side !== node.side))) {
+    return {
+      reason: `${list(missing.map(node => node.name))} cannot be reached`,
+      brief: `${missing.length} ${missing.length === 1 ? 'is' : 'are'} cut off`,
+    };
+  }
+  return { reason: missing.every(isReplaced) ? 'a later write has replaced it' : 'the others do not have it yet' };
 }
 
 /** Everything that the picture shows, as text. */

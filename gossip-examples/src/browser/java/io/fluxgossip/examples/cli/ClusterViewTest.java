@@ -350,7 +350,10 @@ class ClusterViewTest extends BrowserTest {
         click("network", "heal");
 
         awaitInNodes("7", 5);
-        assertThat(page.textContent("#log")).doesNotContain("replaced");
+        awaitText("log", "node-1 added 3 to home: on all 5 nodes");
+        awaitText("log", "node-5 added 4 to home: on all 5 nodes");
+        assertThat(page.textContent("#log")).doesNotContain("replaced", "home =");
+        assertThat(page.textContent("#took-what")).startsWith("until all 5 nodes had the last write");
     }
 
     @Test
@@ -483,5 +486,38 @@ class ClusterViewTest extends BrowserTest {
         page.click("#disturb > summary");
         page.evaluate("() => window.scrollTo(0, 0)");
         assertThat((List<?>) page.evaluate(PROBLEMS)).as("unfolded").isEmpty();
+    }
+
+    @Test
+    void logKeepsItsTimesAndEntriesAfterAChangeOfTopicAndFollowsTheHealing() {
+        click("network", "cut");
+        page.waitForSelector("#cut:text('2 | 3')");
+        write("node-1", "flags", "colour", "green");
+        write("node-5", "flags", "colour", "orange");
+        write("node-1", "flags", "shape", "round");
+        awaitText("log", "shape = round, written by node-1: on 2 of 5 nodes");
+        List<String> times = page.locator("#log time").allTextContents();
+        assertThat(page.locator("#log span").allTextContents())
+                .satisfiesExactly(
+                        shape -> assertThat(shape).endsWith("node-3, node-4 and node-5 cannot be reached"),
+                        orange -> assertThat(orange).endsWith("node-1 and node-2 cannot be reached"),
+                        green -> assertThat(green).endsWith("node-3, node-4 and node-5 cannot be reached"),
+                        cut -> assertThat(cut).startsWith("The network is cut"));
+        page.waitForFunction("last => new Date().toLocaleTimeString('en-GB') !== last", times.getFirst());
+
+        page.selectOption("#topic", "rooms");
+        assertThat(page.locator("#log time").allTextContents()).containsExactly(times.getLast());
+        page.selectOption("#topic", "flags");
+        assertThat(page.locator("#log time").allTextContents()).isEqualTo(times);
+
+        click("network", "heal");
+        awaitText("log", "shape = round, written by node-1: on all 5 nodes");
+        awaitText("log", "colour = orange, written by node-5: on all 5 nodes");
+        assertThat(page.textContent("#log li:has-text('green')")).containsAnyOf("has replaced it", "on all 5 nodes");
+        assertThat(page.textContent("#log")).contains("whole again").doesNotContain("cannot be reached");
+
+        click("network", "cut");
+        page.waitForSelector("#cut:text('2 | 3')");
+        assertThat(page.textContent("#log")).as("in a later cut").doesNotContain("cannot be reached");
     }
 }

@@ -147,8 +147,12 @@ class PageInBrowserTest extends BrowserTest {
         page.waitForSelector("#moment");
         String first = moment("max");
         assertThat(first).contains("node-1 gone", "node-5 up", "colour, written by node-1: on all 5 nodes");
+        String log = page.textContent("#log");
+        assertThat(log).contains("node-1 is gone", "colour, written by node-1");
         assertThat(moment("0")).isNotEqualTo(first);
+        assertThat(page.textContent("#log")).doesNotContain("node-1 is gone");
         assertThat(moment("max")).isEqualTo(first);
+        assertThat(page.textContent("#log")).isEqualTo(log);
         assertThat(page.evaluate(COLOURS_OF_STRIPS))
                 .as("of four nodes that agree")
                 .isEqualTo(1);

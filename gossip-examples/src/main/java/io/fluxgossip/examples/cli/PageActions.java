@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -89,7 +90,7 @@ final class PageActions implements Actor {
         TextTopic topic = topic(action);
         String key = text(action, "key");
         String value = text(action, "value");
-        traced(action, key, written(topic, key, value)).block(LIMIT);
+        traced(action, key, added(topic, value), written(topic, key, value)).block(LIMIT);
         return topic instanceof TextTopic.Plain
                 ? text(action, "node") + " wrote " + ShortText.of(key) + " = " + ShortText.of(value)
                 : text(action, "node") + " added " + ShortText.of(value) + " to " + ShortText.of(key);
@@ -104,7 +105,7 @@ final class PageActions implements Actor {
             throw new IllegalArgumentException(
                     text(action, "node") + " has no key '" + ShortText.of(key) + "' in " + text(action, "topic"));
         }
-        traced(action, key, plain.topic().remove(key)).block(LIMIT);
+        traced(action, key, null, plain.topic().remove(key)).block(LIMIT);
         return text(action, "node") + " removed " + ShortText.of(key);
     }
 
@@ -114,17 +115,22 @@ final class PageActions implements Actor {
         String last = "key-" + BURST;
         Flux.range(1, BURST - 1)
                 .flatMap(number -> written(topic, "key-" + number, value))
-                .then(traced(action, last, written(topic, last, value)))
+                .then(traced(action, last, added(topic, value), written(topic, last, value)))
                 .block(LIMIT);
         return text(action, "node") + " wrote " + BURST + " keys";
     }
 
+    /** Returns what a write of this value adds to a counter, or null if it replaces the value. */
+    private static @Nullable String added(TextTopic topic, String value) {
+        return topic instanceof TextTopic.Plain ? null : ShortText.of(value.strip());
+    }
+
     /** Makes the page follow the key of a write, and measure that write. */
-    private Mono<Version> traced(Map<String, String> action, String key, Mono<Version> write) {
+    private Mono<Version> traced(Map<String, String> action, String key, @Nullable String added, Mono<Version> write) {
         TextSpec spec = spec(action);
         return write.doFirst(() -> {
             uses.followConverged(spec);
-            watch.await(spec.name(), key);
+            watch.await(spec.name(), key, added);
         });
     }
 

@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /** Records when writes reach each node. Under load, only a sample of the writes is followed. Thread-safe. */
 final class Arrivals {
@@ -49,12 +51,18 @@ final class Arrivals {
     record Sighting(
             String node, String topic, String key, @Nullable String value, Version version) {}
 
+    /** When a write was announced, and what it adds to a counter. */
+    private record Announcement(double at, @Nullable String added) {}
+
     /** The writes of a topic that are followed, the oldest first. */
     private static final class Track {
         private final Map<Version, WriteView> writes = new LinkedHashMap<>();
 
-        /** The time at which a write of each key was announced. */
-        private final Map<String, Double> awaited = new HashMap<>();
+        /** The announcement of the next write, by key. */
+        private final Map<String, Announcement> awaited = new HashMap<>();
+
+        /** The subscriptions that report further arrivals of followed writes. */
+        private final Map<Version, Disposable> subscriptions = new HashMap<>();
 
         private final double[] times = new double[MAX_SAMPLES];
         private int counted;
@@ -67,8 +75,26 @@ final class Arrivals {
 
         void forgetOld() {
             if (writes.size() > MAX_WRITES) {
-                writes.remove(writes.keySet().iterator().next());
+                Version oldest = writes.keySet().iterator().next();
+                writes.remove(oldest);
+                Optional.ofNullable(subscriptions.remove(oldest)).ifPresent(Disposable::dispose);
             }
+        }
+
+        /** Records the first arrival of a followed write at a node that is expected to receive it. */
+        void arrived(WriteView write, String node, double now) {
+            double after = now - write.at();
+            if (write.expected().contains(node) && write.arrivals().putIfAbsent(node, after) == null) {
+                times[counted++ % MAX_SAMPLES] = after;
+            }
+        }
+
+        void markReplaced(Sighting seen) {
+            writes.forEach((version, write) -> {
+                if (write.key().equals(seen.key()) && version.compareTo(seen.version()) < 0) {
+                    write.replacedOn().add(seen.node());
+                }
+            });
         }
     }
 
@@ -83,53 +109,77 @@ final class Arrivals {
 
     /**
      * Announces the next write of this key, which is then followed regardless of sampling, and timed from this call.
+     *
+     * @param added what the write adds to a counter; null for other writes
      */
-    synchronized void await(String topic, String key) {
-        track(topic).awaited.put(key, millis());
+    synchronized void await(String topic, String key, @Nullable String added) {
+        track(topic).awaited.put(key, new Announcement(millis(), added));
     }
 
     /**
      * Records that a write has reached a node.
      *
      * @param isLive whether the write arrived just now, and was not part of the state at the time of subscription
+     * @return whether the write is followed from now on
      */
-    synchronized void note(Sighting seen, boolean isLive) {
+    synchronized boolean note(Sighting seen, boolean isLive) {
         double now = millis();
         Version version = seen.version();
         Track track = track(seen.topic());
         boolean isFirst = isLive && version.timestamp() > track.newest;
         track.newest = Math.max(track.newest, version.timestamp());
+        track.markReplaced(seen);
+        WriteView followed = track.writes.get(version);
+        if (followed != null) {
+            track.arrived(followed, seen.node(), now);
+            return false;
+        }
+        Announcement announced = isLive ? track.awaited.remove(seen.key()) : null;
+        boolean isAwaited = announced != null;
+        if (!isAwaited && (!isFirst || now < track.quietUntil)) {
+            return false;
+        }
+        track.quietUntil = now + (isAwaited ? AWAITED_MILLIS : SAMPLE_INTERVAL_MILLIS);
+        // An announcement that is much older belongs to a write that has failed.
+        Announcement own =
+                announced != null && now - announced.at() < AWAITED_MILLIS ? announced : new Announcement(now, null);
+        WriteView write = new WriteView(
+                ++count,
+                own.at(),
+                version.millis(),
+                seen.topic(),
+                seen.key(),
+                seen.value(),
+                own.added(),
+                version.origin().name(),
+                new TreeSet<>(nodesUp.get()),
+                new LinkedHashMap<>(),
+                new TreeSet<>());
+        write.arrivals().put(seen.node(), now - own.at());
+        // The writer held the write first, even if its subscriber is the last to get a processor.
+        if (write.expected().contains(write.writer())) {
+            write.arrivals().put(write.writer(), 0.0);
+        }
+        track.writes.put(version, write);
+        track.forgetOld();
+        return true;
+    }
+
+    /**
+     * Records further arrivals of a write, for as long as it is followed.
+     *
+     * @param receivers emits the name of each node when the write reaches it
+     */
+    synchronized void noteAll(String topic, Version version, Flux<String> receivers) {
+        Track track = track(topic);
         WriteView write = track.writes.get(version);
         if (write != null) {
-            double after = now - write.at();
-            if (write.expected().contains(seen.node()) && write.arrivals().putIfAbsent(seen.node(), after) == null) {
-                track.times[track.counted++ % MAX_SAMPLES] = after;
-            }
-            return;
+            track.subscriptions.put(version, receivers.subscribe(node -> arrived(track, write, node)));
         }
-        Double announced = isLive ? track.awaited.remove(seen.key()) : null;
-        boolean isAwaited = announced != null;
-        if (isAwaited || (isFirst && now >= track.quietUntil)) {
-            track.quietUntil = now + (isAwaited ? AWAITED_MILLIS : SAMPLE_INTERVAL_MILLIS);
-            // An announcement that is much older belongs to a write that has failed.
-            double at = announced != null && now - announced < AWAITED_MILLIS ? announced : now;
-            write = new WriteView(
-                    ++count,
-                    at,
-                    seen.topic(),
-                    seen.key(),
-                    seen.value(),
-                    version.origin().name(),
-                    new TreeSet<>(nodesUp.get()),
-                    new LinkedHashMap<>());
-            write.arrivals().put(seen.node(), now - at);
-            // The writer held the write first, even if its subscriber is the last to get a processor.
-            if (write.expected().contains(write.writer())) {
-                write.arrivals().put(write.writer(), 0.0);
-            }
-            track.writes.put(version, write);
-            track.forgetOld();
-        }
+    }
+
+    private synchronized void arrived(Track track, WriteView write, String node) {
+        track.arrived(write, node, millis());
     }
 
     /**
@@ -150,12 +200,15 @@ final class Arrivals {
                 .map(write -> new WriteView(
                         write.number(),
                         write.at(),
+                        write.time(),
                         write.topic(),
                         write.key(),
                         write.value(),
+                        write.added(),
                         write.writer(),
                         Set.copyOf(write.expected()),
-                        Map.copyOf(write.arrivals())))
+                        Map.copyOf(write.arrivals()),
+                        Set.copyOf(write.replacedOn())))
                 .toList();
     }
 

@@ -86,19 +86,25 @@ public record Frame(
      *
      * @param number of the write; later ones have higher numbers
      * @param at the time of the write, in milliseconds since the {@link Watch} was created
+     * @param time the time of the write by the writer's clock, in milliseconds since 1970
      * @param value truncated if it is long; null if the key was removed
+     * @param added what the write has added to a counter; null if that is unknown, and for other topics
      * @param expected nodes that were up when it was written, and have not started again before it reached them
      * @param arrivals in milliseconds since it was written or first seen, by node
+     * @param replacedOn nodes that have a later write of the key
      */
     public record WriteView(
             long number,
             double at,
+            long time,
             String topic,
             String key,
             @Nullable String value,
+            @Nullable String added,
             String writer,
             Set<String> expected,
-            Map<String, Double> arrivals) {}
+            Map<String, Double> arrivals,
+            Set<String> replacedOn) {}
 
     /** The messages and bytes that all nodes of this process have sent so far. */
     public record Traffic(long messages, long bytes) {}

@@ -16,6 +16,7 @@ import io.fluxgossip.examples.page.Frame.NodeView;
 import io.fluxgossip.examples.page.Frame.TopicView;
 import io.fluxgossip.examples.page.Frame.WriteView;
 import io.fluxgossip.model.Fingerprint;
+import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -110,15 +111,19 @@ public final class Watch {
                 event.time().toEpochMilli() << Version.COUNTER_BITS | event.number() % MAX_COUNTER, event.sender());
     }
 
-    /** Displays the values of this key, and measures its next write regardless of sampling. */
-    public void await(String topic, String key) {
+    /**
+     * Displays the values of this key, and measures its next write regardless of sampling.
+     *
+     * @param added what that write adds to a counter; null for other writes
+     */
+    public void await(String topic, String key, @Nullable String added) {
         show(topic, key);
-        follow(topic, key);
+        arrivals.await(topic, key, added);
     }
 
     /** Measures the next write of this key, without changing which key is displayed. */
     public void follow(String topic, String key) {
-        arrivals.await(topic, key);
+        arrivals.await(topic, key, null);
     }
 
     /** Shows the values of this key. Otherwise those of the key that was last written are shown. */
@@ -167,7 +172,10 @@ public final class Watch {
 
         private void note(String key, @Nullable String value, Version version) {
             Sighting seen = new Sighting(node, topic.name(), key, value, version);
-            arrivals.note(seen, caughtUp);
+            boolean isFollowed = arrivals.note(seen, caughtUp);
+            if (isFollowed && merges(topic)) {
+                arrivals.noteAll(topic.name(), version, receivers(topic.name(), version));
+            }
             Sighting last =
                     lastWrites.merge(topic.name(), seen, BinaryOperator.maxBy(Comparator.comparing(Sighting::version)));
             String chosenKey = chosen.get(topic.name());
@@ -181,6 +189,31 @@ public final class Watch {
         protected void hookOnError(Throwable closed) {
             cancel();
         }
+    }
+
+    private static boolean merges(@Nullable ReplicatedTopic topic) {
+        return topic instanceof CounterTopic || topic instanceof SetTopic;
+    }
+
+    /**
+     * Emits the name of each node when it holds a write. The changes of a counter or set do not show that: they have
+     * the version of the newest write of the key, also when an older one arrives.
+     */
+    private Flux<String> receivers(String topic, Version version) {
+        return Flux.fromIterable(nodes.values())
+                .flatMap(
+                        node -> watched(topic)
+                                .flatMap(watched -> watched.on().apply(node).await(version))
+                                .map(held -> node.id().name())
+                                .onErrorComplete(GossipException.class),
+                        Integer.MAX_VALUE);
+    }
+
+    /** Emits the observed topic with this name, if there is one. */
+    private Mono<Watched> watched(String name) {
+        return Flux.fromIterable(topics)
+                .filter(topic -> topic.name().equals(name))
+                .next();
     }
 
     /** Returns the milliseconds since this watch was created, by the clock that times the writes. */
@@ -297,7 +330,7 @@ public final class Watch {
                 arrivals.percentile(name, 0.5),
                 arrivals.percentile(name, 0.99),
                 shownKey,
-                opened instanceof CounterTopic || opened instanceof SetTopic,
+                merges(opened),
                 opened != null && hasOthers ? holders.agreement(opened) : null);
     }
 
@@ -315,10 +348,8 @@ public final class Watch {
 
     /** Emits the details of a node in this process, without entries for an unknown topic. Empty if it is not up. */
     Mono<NodeDetails> closeup(String name, String topic) {
-        Mono<Watched> named = Flux.fromIterable(topics)
-                .filter(one -> one.name().equals(topic))
-                .next();
-        return up(name).flatMap(node -> named.flatMap(watched -> missing(watched, name)
+        return up(name).flatMap(node -> watched(topic)
+                .flatMap(watched -> missing(watched, name)
                         .defaultIfEmpty("")
                         .map(missing -> NodeDetails.of(node, watched.on().apply(node), readings, missing)))
                 .switchIfEmpty(Mono.fromSupplier(() -> NodeDetails.of(node, null, readings, ""))));

@@ -26,7 +26,7 @@ class ArrivalsTest {
 
     @Test
     void anAnnouncedWriteIsTimedFromItsAnnouncement() {
-        arrivals.await("flags", "colour");
+        arrivals.await("flags", "colour", null);
         double announced = arrivals.millis();
         see("b", "a");
         assertThat(arrivals.last().get(0).at()).isLessThanOrEqualTo(announced);
@@ -36,5 +36,16 @@ class ArrivalsTest {
     void aWriterInAnotherProcessIsNotListed() {
         see("b", "elsewhere");
         assertThat(arrivals.last().get(0).arrivals()).containsOnlyKeys("b");
+    }
+
+    @Test
+    void aLaterWriteReplacesAFollowedOneAlsoIfItIsNotFollowedItself() {
+        see("a", "a");
+
+        boolean isFollowed =
+                arrivals.note(new Sighting("b", "flags", "colour", "blue", new Version(2, new NodeId("b", 1))), false);
+
+        assertThat(isFollowed).isFalse();
+        assertThat(arrivals.last().get(0).replacedOn()).containsExactly("b");
     }
 }
