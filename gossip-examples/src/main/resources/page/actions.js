@@ -83,7 +83,15 @@ export function follow(frame) {
     updateSelect(network.latency, frame.network.latency);
     updateSelect(network.loss, frame.network.loss);
   }
+  showKind(frame.topics.find(topic => topic.name === topics.value)?.merges ?? false);
   write(document.getElementById('mode-now'), modesOf(frame.nodes, topics.value));
+}
+
+/** Adapts the form for writing to a counter, which is added to and cannot be removed, or to a topic of values. */
+function showKind(isCounter) {
+  write(document.getElementById('operator'), isCounter ? '+=' : '=');
+  write(document.querySelector('#write button[value="put"]'), isCounter ? 'Add' : 'Write');
+  document.querySelector('#write button[value="remove"]').disabled = isCounter;
 }
 
 function modesOf(nodes, topic) {

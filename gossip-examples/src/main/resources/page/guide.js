@@ -21,17 +21,25 @@ const SAVED = `guide ${location.pathname}`;
 const put = (node, value) => act({ do: 'put', node, topic: 'flags', key: 'colour', value });
 const up = view => view.nodes.filter(node => node.isUp);
 const haveAll = (nodes, value) => nodes.every(node => node.text === value);
-const isSettled = ({ uses: { converged } }) => converged.isEmitted && converged.lacking.length === 0;
 const agreed = ({ uses: { converged } }) => short(textOf(converged.held));
 const keyOf = ({ uses: { converged } }) => short(converged.key);
 const isColour = ({ uses: { converged } }) => converged.topic === 'flags' && converged.key === 'colour';
 
+/**
+ * Whether the nodes hold the same writes of the topic, and converged() has emitted the value of its key. Since each node
+ * writes telemetry every second, the nodes can agree only on single keys of that topic.
+ */
+function isSettled({ uses: { converged } }) {
+  return converged.isEmitted && converged.lacking.length === 0 && (converged.isUniform || converged.topic === 'telemetry');
+}
+
 /** Ends what earlier steps or the user have left: constant writes, cuts and pauses. */
 async function begin() {
-  await act({ do: 'stop-writes' });
+  const { stops } = newest.uses;
   await act({ do: 'restore' });
+  await act({ do: 'stop-writes' });
   await until(({ uses, nodes, sides }) =>
-    !uses.costs.sync && !uses.costs.async && sides.length === 0 && nodes.every(node => node.state !== 'paused'));
+    uses.stops > stops && sides.length === 0 && nodes.every(node => node.state !== 'paused'));
 }
 
 /** Writes blue on the first node, and waits until all have that write. */
@@ -144,7 +152,8 @@ const STEPS = [
     act: begin,
     isDone: isSettled,
     tell: (view, took) => `all agreed after ${duration(took)}: `
-      + (isColour(view) ? `the later write, ${agreed(view)}, won` : `${keyOf(view)} = ${agreed(view)}`),
+      + (isColour(view) ? `the later write, ${agreed(view)}, won`
+        : `${keyOf(view)} = ${agreed(view)}${view.uses.converged.merges ? ', the sum of all additions' : ''}`),
   },
 ];
 

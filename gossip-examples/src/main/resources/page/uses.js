@@ -76,7 +76,7 @@ function showValue(id, text, value) {
 }
 
 /** Says which nodes lack the value, for which converged() waits, and which it does not count. */
-function sentencesOf({ holder, held, reader, members, lacking, awaited, uncounted, isEmitted }) {
+function sentencesOf({ holder, held, reader, members, lacking, awaited, uncounted, isEmitted, merges, isUniform }) {
   const sentences = [];
   const value = `“${short(textOf(held))}”`;
   // The reader does not wait for a write of a node that is not its member.
@@ -84,7 +84,9 @@ function sentencesOf({ holder, held, reader, members, lacking, awaited, uncounte
     sentences.push(awaited.length > 0 ? `converged() waits for ${list(awaited)}.`
       : lacking.includes(reader) ? `converged() waits until the write reaches ${reader}.` : 'converged() waits for confirmations.');
   }
-  if (lacking.length === 0) {
+  if (merges && !isUniform) {
+    sentences.push('The nodes hold different additions. All of them count once they have reached every node.');
+  } else if (lacking.length === 0) {
     sentences.push(held === null ? 'No node that is up has this key.' : `Every node that is up holds ${value}.`);
   } else {
     sentences.push(`${list(lacking)} ${lacking.length === 1 ? 'lacks' : 'lack'} ${held === null ? 'the removal' : value}.`);

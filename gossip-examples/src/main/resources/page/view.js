@@ -43,12 +43,13 @@ function isShown(write, nodes) {
  *
  * @returns what converged() has emitted, and: `held`, the value on the node `holder`, which is the writer while that is
  *     up; `lacking`, the nodes that are up and have another value; `awaited`, the members of the reader that cannot
- *     confirm what the reader holds; `uncounted`, the nodes that are not its members
+ *     confirm what the reader holds; `uncounted`, the nodes that are not its members; `isUniform`,
+ *     whether all nodes that are up hold the same writes of the topic, which equal values do not prove
  */
 function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
   const { topic, reader, members } = converged;
   const { sides = [], paused = [] } = network ?? {};
-  const key = topics.find(one => one.name === topic).key;
+  const { key, merges } = topics.find(one => one.name === topic);
   const up = nodes.filter(node => node.prints[topic] !== undefined);
   const writer = writes.findLast(write => write.topic === topic && write.key === key)?.writer;
   const holder = up.find(node => node.name === writer) ?? up[0];
@@ -59,8 +60,10 @@ function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
   const isBehindReader = name => lacking.includes(name) && !lacking.includes(reader);
   const awaited = nodes.map(node => node.name).filter(name => members.includes(name) && (isSilent(name) || isBehindReader(name)));
   const uncounted = nodes.map(node => node.name).filter(name => name !== reader && !members.includes(name));
-  const isEmitted = converged.hasState && converged.value === held;
-  return { ...converged, key, holder: holder?.name, held, lacking, awaited, uncounted, isEmitted };
+  // A counter to which nothing was added is 0, and is absent from a state.
+  const isEmitted = converged.hasState && (converged.value ?? (merges && key ? '0' : null)) === held;
+  const isUniform = statesOf(nodes, topic).size <= 1;
+  return { ...converged, key, merges, holder: holder?.name, held, lacking, awaited, uncounted, isEmitted, isUniform };
 }
 
 /** The number of nodes that hold each state of a topic. */
@@ -201,9 +204,11 @@ function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
   const groups = groupsOf(known.map(node => node.holds ? { ...node, text: nodes[0].text } : node));
   const key = short(topic.key ?? topic.name);
   const parts = groups.map(({ text, members }) => `${short(text)} on ${list(members.map(node => node.name))}`);
+  const isMerging = topic.merges && new Set(known.map(node => node.letter).filter(letter => letter)).size > 1;
   const states = groups.length > 1 ? `${key} has ${groups.length} states: ${parts.join('; ')}.`
-    : known.length > 1 && known.length === running.length ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
-      : parts.map(part => `${key} is ${part}.`).join('');
+    : isMerging ? `${key} is ${parts[0]}, but these nodes hold different additions to ${short(topic.name)}.`
+      : known.length > 1 && known.length === running.length ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
+        : parts.map(part => `${key} is ${part}.`).join('');
   const named = (label, some) => some.length === 0 ? '' : ` ${label}: ${list(some.map(node => node.name))}.`;
   const values = states + named('Without the last write', running.filter(node => node.holds === false))
     + named('Unknown', running.filter(node => !node.isUp)) + named('Stopped', nodes.filter(node => node.state === 'gone'));
@@ -214,6 +219,7 @@ function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
   const cut = oneWay ? `The network is cut one way: what ${names[0]} send does not reach ${names.slice(1).join(' or ')}.`
     : sides.length > 2 ? `The network is cut into ${sides.length} sides: ${names.join(' | ')}.`
       : `The network is cut: ${names.join(' cannot reach ')}.`;
-  const reason = groups.length > 1 && !oneWay ? ' Each side keeps its own value until the network is whole again.' : '';
+  const reason = topic.merges ? ' The additions on all sides count: the nodes combine them when the network is whole again.'
+    : groups.length > 1 && !oneWay ? ' Each side keeps its own value until the network is whole again.' : '';
   return `${cut} ${values}${reason}`;
 }

@@ -91,8 +91,9 @@ class ActionsInBrowserTest extends BrowserTest {
 
         awaitRefusal("write", "adding 1 would take the counter 'home' beyond the range");
         assertThat(node("node-1").topic(Demo.VISITS).get("home")).isEqualTo(Long.MAX_VALUE);
-        perform("write", "node-1", "remove");
-        awaitRefusal("write", "a counter cannot be removed");
+        assertThat(page.isDisabled("#write button[value=remove]")).isTrue();
+        page.selectOption("#topic", "flags");
+        assertThat(page.isEnabled("#write button[value=remove]")).isTrue();
     }
 
     @Test

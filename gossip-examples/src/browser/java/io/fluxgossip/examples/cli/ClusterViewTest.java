@@ -339,13 +339,17 @@ class ClusterViewTest extends BrowserTest {
     }
 
     @Test
-    void additionsOnBothSidesOfACutAreNotCalledReplaced() {
+    void additionsOnBothSidesOfACutAreSaidToCountAndReachAllNodes() {
         click("network", "cut");
         page.waitForSelector("#cut:text('2 | 3')");
         write("node-1", "visits", "home", "3");
         write("node-5", "visits", "home", "4");
         awaitText("log", "node-1 and node-2 cannot be reached");
         assertThat(page.textContent("#log")).contains("node-3, node-4 and node-5 cannot be reached");
+        assertThat(page.innerText("#agreement"))
+                .contains("The additions on all sides count")
+                .doesNotContain("keeps");
+        assertThat(page.innerText("#wave")).startsWith("node-5 added 4 to home");
 
         click("network", "heal");
 

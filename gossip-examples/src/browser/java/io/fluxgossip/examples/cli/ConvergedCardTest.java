@@ -50,8 +50,10 @@ class ConvergedCardTest extends BrowserTest {
         awaitOnAll("colour", "new");
     }
 
+    /** The assertions share one cut, since the detection of failures takes long. */
     @Test
-    void duringACutTheReaderWaitsForTheOtherSideUntilThatHasFailed() {
+    void longCutNamesFailedMembersAndEqualSumsOnItsSidesAreNoAgreement() {
+        skipGuideTo(6);
         click("network", "cut");
         page.waitForSelector("#cut:text('2 | 3')");
         write("node-1", "left");
@@ -72,6 +74,19 @@ class ConvergedCardTest extends BrowserTest {
 
         perform("nodes", "node-1", "kill");
         awaitText("waiting", "node-3, node-4 and node-5, which node-2 regards as failed");
+
+        write("node-5", "visits", "home", "1");
+        awaitInNodes("1", 5);
+        awaitText("converged", "1");
+        assertThat(page.textContent("#agreement")).contains("but these nodes hold different additions");
+        assertThat(page.textContent("#waiting")).contains("different additions").doesNotContain("Every node");
+        takePicture("equal-sums");
+
+        advanceGuide(7);
+        assertThat(page.textContent("#outcome")).endsWith("home = 2, the sum of all additions");
+        assertThat(fleet.up())
+                .extracting(node -> node.topic(Demo.VISITS).get("home"))
+                .containsOnly(2L);
     }
 
     @Test

@@ -62,6 +62,7 @@ final class ThreeUses implements AutoCloseable {
     private final Disposable.Swap step = Disposables.swap();
     private final AtomicLong lastPrice = new AtomicLong();
     private final AtomicLong races = new AtomicLong();
+    private final AtomicLong stops = new AtomicLong();
 
     private volatile ConvergedTopic converged;
     private volatile Rooms rooms = Rooms.NONE;
@@ -77,13 +78,15 @@ final class ThreeUses implements AutoCloseable {
      *
      * @param converged the converged state of the key that was last written
      * @param raceModes the mode of each topic on the writer of the last race
+     * @param stops the number of calls of {@link #stop}, by which a page recognizes the frames that follow its call
      */
     record Results(
             Rooms rooms,
             String lastMove,
             Map<String, Cost> costs,
             ConvergedTopic.Emitted converged,
-            Map<String, String> raceModes) {}
+            Map<String, String> raceModes,
+            long stops) {}
 
     /** The rooms by their number of users as one node sees them, and whether that node has all users of the step. */
     record Rooms(List<Room> ranking, String node, boolean hasAllUsers) {
@@ -114,13 +117,14 @@ final class ThreeUses implements AutoCloseable {
     }
 
     Results results(Frame frame) {
+        long stopsBefore = stops.get();
         ConvergedTopic followed = converged;
         String key = frame.topics().stream()
                 .filter(topic -> topic.name().equals(followed.name()))
                 .findFirst()
                 .map(TopicView::key)
                 .orElse(null);
-        return new Results(rooms, lastMove, Map.copyOf(costs), followed.emitted(key), raceModes);
+        return new Results(rooms, lastMove, Map.copyOf(costs), followed.emitted(key), raceModes, stopsBefore);
     }
 
     /** Reports the converged state of this topic. Only one has a subscriber, since confirmations add to the traffic. */
@@ -259,6 +263,7 @@ final class ThreeUses implements AutoCloseable {
         step.update(Disposables.disposed());
         rooms = Rooms.NONE;
         costs = Map.of();
+        stops.incrementAndGet();
         return "the writes have stopped";
     }
 
