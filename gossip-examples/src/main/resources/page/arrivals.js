@@ -12,7 +12,7 @@ let drawn = '';
 let expected = {};
 
 export function show(frame, { topic: { name: topic }, hasRemote }) {
-  place.parentElement.hidden = hasRemote;
+  place.parentElement.hidden = hasRemote || frame.nodes.length < 2;
   if (!place.checkVisibility()) {
     return;
   }

@@ -241,7 +241,7 @@ export function carrierOf(name, { writer, arrivals }, counts, before) {
 /** The text after the name of a node: when it received the last write. */
 function noteOf(node) {
   return !node.isUp ? '' : node.state === 'paused' ? ' · paused'
-    : node.isWriter && node.arrival !== undefined ? ' · wrote it'
+    : node.isWriter ? ' · wrote it'
       : node.arrival === undefined ? '' : ` · ${duration(node.arrival)}`;
 }
 

@@ -20,15 +20,16 @@ export function show(frame, view) {
       topic.mode ?? '',
       Math.max(0, ...nodes.map(node => node.keys[topic.name] ?? 0)).toLocaleString('en'),
       agreementOf(topic, frame, view),
-      millis(topic.p50),
-      millis(topic.p99),
+      millis(view.hasRemote ? undefined : topic.p50),
+      millis(view.hasRemote ? undefined : topic.p99),
       millis(topic.window),
       topic.stale === undefined ? '' : `${(100 * topic.stale).toFixed(0)} %`,
     ]);
   }));
   rows.replaceChildren(...frame.nodes.map((node, place) => {
-    const { letter, arrival, mode } = view.nodes[place];
-    const line = row([node.name, node.state, letter, node.keys[view.topic.name] ?? '', arrival === undefined ? '' : `${arrival.toFixed(1)} ms`, mode ?? '']);
+    const { letter, arrival, isWriter, mode } = view.nodes[place];
+    const delay = isWriter ? 'wrote it' : millis(arrival);
+    const line = row([node.name, node.state, letter, node.keys[view.topic.name] ?? '', delay, mode ?? '']);
     line.dataset.node = node.name;
     return line;
   }));

@@ -12,17 +12,20 @@ export function viewOf(frame, name) {
   const hasRemote = frame.nodes.some(node => !node.isLocal && node.state !== 'gone' && node.prints[name] === undefined);
   const nodes = frame.nodes.map(node => {
     const print = node.prints[name];
+    const hasTopic = node.holds?.[name] || node.topics?.includes(name);
+    const holds = hasTopic === false ? undefined : node.holds?.[name];
     return {
       name: node.name,
-      holds: node.holds?.[name],
-      isUp: print !== undefined || node.holds?.[name] !== undefined,
+      hasTopic,
+      holds,
+      isUp: print !== undefined || holds !== undefined,
       state: paused.includes(node.name) ? 'paused' : node.state,
       mode: node.modes?.[name],
       letter: states.get(print) ?? '',
       side: Math.max(0, sides.findIndex(side => side.includes(node.name))),
-      arrival: hasRemote ? undefined : write?.arrivals[node.name],
+      arrival: hasRemote || !write || !isTimed(write) ? undefined : write.arrivals[node.name],
       isWriter: write?.writer === node.name,
-      ...held(node, name, states.get(print), frame.nodes[0]),
+      ...node.topics || holds !== undefined ? heldElsewhere(hasTopic, holds, topic, frame.nodes[0]) : held(node, name, states.get(print)),
     };
   });
   const view = { topic, nodes, hasRemote, write, uses: frame.uses && { ...frame.uses, converged: convergedOf(frame) }, oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
@@ -31,6 +34,11 @@ export function viewOf(frame, name) {
   const untimed = !isWritten ? NO_WRITE : hasRemote && topic.key ? receiptsOf(view) : UNTIMED;
   const fate = hasRemote ? { ...untimed, text: fates.get(write?.number)?.text ?? untimed.text } : fates.get(write?.number) ?? untimed;
   return { ...view, fates, fate, summary: summaryOf(view, frame.open) };
+}
+
+/** Whether a write has a delay: it was seen on its writer and on another node. */
+function isTimed({ writer, arrivals }) {
+  return arrivals[writer] !== undefined && Object.keys(arrivals).length > 1;
 }
 
 /** Whether the picture has the value of a write. Writes and values are read one after the other, so they can differ. */
@@ -85,14 +93,18 @@ function lettersOf(nodes, topic) {
 }
 
 /**
- * Returns the text in a node's box, and the value that determines its colour. Recordings have states, but no values.
- * For a node in another process, it is only known whether it holds the same write as the first node.
+ * Returns the text in the box of a member in another process, and the value that determines its colour. It is only known
+ * whether the member has the topic, and whether it holds the same write as the first node.
  */
-function held(node, topic, letter, first) {
-  const holds = node.holds?.[topic];
+function heldElsewhere(hasTopic, holds, topic, first) {
   if (holds !== undefined) {
-    return holds ? { text: 'has it', value: first.values[topic] } : { text: 'does not have it' };
+    return holds ? { text: 'has it', value: first.values[topic.name] } : { text: 'does not have it' };
   }
+  return { text: !topic.name || (hasTopic && topic.key) ? 'unknown' : hasTopic ? 'has this topic' : 'does not have this topic' };
+}
+
+/** Returns the text in a node's box, and the value that determines its colour. Recordings have states, but no values. */
+function held(node, topic, letter) {
   if (letter === undefined) {
     return { text: node.state === 'gone' ? 'stopped' : node.isLocal ? 'no topic' : 'unknown' };
   }
@@ -138,12 +150,15 @@ function sentenceOf({ key, value, added, writer }, { merges }) {
 function fateOf(write, view, writes) {
   const { topic, nodes, hasRemote } = view;
   const arrivals = Object.values(write.arrivals);
-  const took = duration(Math.max(0, ...arrivals));
+  const took = isTimed(write) ? duration(Math.max(...arrivals)) : undefined;
   const expected = write.expected ?? Object.keys(write.arrivals);
   const missing = nodes.filter(node => expected.includes(node.name) && write.arrivals[node.name] === undefined);
   const what = sentenceOf(write, topic);
   if (hasRemote) {
     return { ...UNTIMED, text: what };
+  }
+  if (missing.length === 0 && !took) {
+    return { ...UNTIMED, text: what, isEverywhere: true };
   }
   if (missing.length === 0) {
     return {
@@ -158,7 +173,7 @@ function fateOf(write, view, writes) {
   return {
     large: share,
     small: `nodes have the last write of ${short(write.key)}; ${brief}`,
-    text: `${what}: on ${share} nodes after ${took}; ${reason}`,
+    text: `${what}: on ${share} nodes${took ? ` after ${took}` : ''}; ${reason}`,
     isEverywhere: false,
   };
 }
@@ -192,7 +207,7 @@ function obstacleOf(write, missing, { topic, nodes }, writes) {
 }
 
 /** Everything that the picture shows, as text. */
-function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
+function summaryOf({ topic, nodes, hasRemote, sides, oneWay }, canStart) {
   const running = nodes.filter(node => node.state !== 'gone');
   if (running.length === 0) {
     return canStart ? NO_NODE : 'No node is up.';
@@ -201,17 +216,23 @@ function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
     return `${running[0].name} is ${running[0].state}, and has no topic.`;
   }
   const known = running.filter(node => node.isUp && node.holds !== false);
-  const groups = groupsOf(known.map(node => node.holds ? { ...node, text: nodes[0].text } : node));
+  // The last write of a counter or set does not determine its value.
+  const withValue = known.filter(node => !(topic.merges && node.holds));
+  const groups = groupsOf(withValue.map(node => node.holds ? { ...node, text: nodes[0].text } : node));
   const key = short(topic.key ?? topic.name);
   const parts = groups.map(({ text, members }) => `${short(text)} on ${list(members.map(node => node.name))}`);
   const isMerging = topic.merges && new Set(known.map(node => node.letter).filter(letter => letter)).size > 1;
   const states = groups.length > 1 ? `${key} has ${groups.length} states: ${parts.join('; ')}.`
     : isMerging ? `${key} is ${parts[0]}, but these nodes hold different additions to ${short(topic.name)}.`
-      : known.length > 1 && known.length === running.length ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
-        : parts.map(part => `${key} is ${part}.`).join('');
+      : withValue.length > 1 && withValue.length === running.length ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
+        : topic.key === null && hasRemote ? `${running[0].name} has seen no write to ${key}.`
+          : parts.map(part => `${key} is ${part}.`).join('');
   const named = (label, some) => some.length === 0 ? '' : ` ${label}: ${list(some.map(node => node.name))}.`;
-  const values = states + named('Without the last write', running.filter(node => node.holds === false))
-    + named('Unknown', running.filter(node => !node.isUp)) + named('Stopped', nodes.filter(node => node.state === 'gone'));
+  const values = states + named('With the last write', known.filter(node => !withValue.includes(node)))
+    + named('Without the last write', running.filter(node => node.holds === false))
+    + named('Without this topic', running.filter(node => node.hasTopic === false))
+    + named('Unknown', running.filter(node => node.text === 'unknown' && !node.isUp))
+    + named('Stopped', nodes.filter(node => node.state === 'gone'));
   if (sides.length === 0) {
     return values;
   }

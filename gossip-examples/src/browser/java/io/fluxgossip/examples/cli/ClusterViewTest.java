@@ -7,7 +7,10 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.WaitForSelectorState;
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.examples.page.ObservedNetwork;
 import io.fluxgossip.examples.page.PageServer;
 import io.fluxgossip.examples.page.Watch;
@@ -523,5 +526,49 @@ class ClusterViewTest extends BrowserTest {
         click("network", "cut");
         page.waitForSelector("#cut:text('2 | 3')");
         assertThat(page.textContent("#log")).as("in a later cut").doesNotContain("cannot be reached");
+    }
+
+    @Test
+    void pageOfSingleNodeNamesMembersWithoutTheTopicAndShowsNoDelay() {
+        TopicSpec<String, String> spec = TopicSpec.of("own", Codec.utf8(), Codec.utf8());
+        Watch watch = new Watch(
+                List.of(new Watched("own", node -> node.topic(spec))), ObservedNetwork.unknown(), fleet.meters());
+        watch.add(fleet.first());
+        node("node-2").topic(spec);
+        try (PageServer alone = PageServer.readOnly(new Address("127.0.0.1", 0), watch)) {
+            page.navigate(alone.url());
+            page.click("#more > summary");
+            awaitInNodes("does not have this topic", 3);
+            awaitInNodes("has this topic", 1);
+
+            fleet.first().topic(spec).put("size", "42").block(LIMIT);
+            awaitText("agreement", "size is 42 on node-1 and node-2. Without this topic: node-3, node-4 and node-5.");
+            awaitInNodes("does not have this topic", 3);
+            assertThat(page.innerText("#cluster"))
+                    .doesNotContainIgnoringCase("unknown")
+                    .doesNotContain("0.0 ms");
+            page.evaluate("() => window.scrollTo(0, 0)");
+            assertThat((List<?>) page.evaluate(PROBLEMS)).isEmpty();
+            takePicture("without-topic");
+
+            node("node-3").topic(spec);
+            fleet.startOne(LIMIT).topic(spec);
+            awaitInNodes("has it", 3);
+            awaitInNodes("does not have this topic", 2);
+            page.navigate("about:blank");
+        }
+    }
+
+    @Test
+    void writeThatReachesNoOtherNodeHasNoDelay() {
+        perform("nodes", "node-1", "isolate");
+        write("node-1", "alone");
+        awaitText("wave", "on 1 of 5 nodes; node-2, node-3, node-4 and node-5 cannot be reached");
+
+        fleet.up().stream().skip(1).forEach(GossipNode::dispose);
+        write("node-1", "last");
+
+        awaitText("wave", "colour = last");
+        assertThat(page.innerText("#cluster")).doesNotContain("0.0 ms", "all 1 nodes");
     }
 }

@@ -29,6 +29,7 @@ public record Frame(
      * @param keys its number of keys, by topic
      * @param modes its own mode, by topic
      * @param values its value of the displayed key, by topic; long values are truncated
+     * @param topics for a node in another process: the topics that it has opened; null if they are unknown
      * @param holds for a node in another process: whether it holds the last write of that key, by topic, if known
      * @param reasons the reasons for its state, as text
      */
@@ -41,12 +42,15 @@ public record Frame(
             Map<String, Integer> keys,
             Map<String, String> modes,
             Map<String, String> values,
+            @Nullable Set<String> topics,
             Map<String, Boolean> holds,
             List<String> reasons) {
 
         /** A node that does not run in this process, or not any more. */
-        static NodeView ofOther(String name, String state, String address, Map<String, Boolean> holds) {
-            return new NodeView(name, false, state, address, Map.of(), Map.of(), Map.of(), Map.of(), holds, List.of());
+        static NodeView ofOther(
+                String name, String state, String address, @Nullable Set<String> topics, Map<String, Boolean> holds) {
+            return new NodeView(
+                    name, false, state, address, Map.of(), Map.of(), Map.of(), Map.of(), topics, holds, List.of());
         }
     }
 

@@ -49,7 +49,7 @@ public final class Watch {
     private final Map<String, GossipNode> nodes = new ConcurrentSkipListMap<>(Watch::byNumber);
     private final Arrivals arrivals = new Arrivals(this::namesUp);
 
-    private final Holders holders = new Holders();
+    private final Holders holders = new Holders(Mono.fromSupplier(this::first));
 
     /** The topics of the node that was added last, by name. */
     private final Map<String, ReplicatedTopic> openTopics = new ConcurrentHashMap<>();
@@ -248,9 +248,10 @@ public final class Watch {
                         keys(node),
                         modes(node),
                         values(node, shownKeys),
+                        null,
                         Map.of(),
                         node.currentHealth().reasons()))
-                .onErrorReturn(NodeView.ofOther(node.id().name(), "gone", "", Map.of()));
+                .onErrorReturn(NodeView.ofOther(node.id().name(), "gone", "", null, Map.of()));
     }
 
     private static Map<String, String> texts(Map<String, Fingerprint> prints) {
@@ -300,13 +301,18 @@ public final class Watch {
                 .filter(member -> !nodes.containsKey(member.name()))
                 .toList();
         if (!others.isEmpty()) {
-            holders.ask();
+            holders.ask(others);
         }
         return others.stream().map(this::view);
     }
 
     private NodeView view(Member member) {
-        return NodeView.ofOther(member.name(), stateOf(member), member.address(), holders.of(member.name()));
+        return NodeView.ofOther(
+                member.name(),
+                stateOf(member),
+                member.address(),
+                holders.topicsOf(member.name()),
+                holders.of(member.name()));
     }
 
     private static String stateOf(Member member) {
