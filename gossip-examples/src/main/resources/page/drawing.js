@@ -24,16 +24,8 @@ function step(last) {
   return [1, 2, 5, 10].map(one => one * power).find(one => one >= rough);
 }
 
-/** Cuts a curve at a time, which may lie between two of its points. */
-function until(curve, last) {
-  const within = curve.filter(point => point.t <= last);
-  const [from, to] = [within.at(-1), curve[within.length]];
-  return !to ? within
-    : [...within, { t: last, coverage: from.coverage + (to.coverage - from.coverage) * (last - from.t) / (to.t - from.t) }];
-}
-
 /**
- * The text of an SVG: of each result the median of its runs with a band that holds 90 of 100, and the formula dashed.
+ * The text of an SVG: of each result the median of its runs with a band that holds 90 of 100.
  * The time axis ends with the slowest measurement.
  *
  * @param results up to four, each with a label and what `simulate --json` prints
@@ -57,16 +49,14 @@ export function drawing(results) {
     parts.push(`<text x="${x(millis)}" y="${BOTTOM + 18}" text-anchor="middle">${millis.toLocaleString('en')}</text>`);
   }
   parts.push(`<text x="${RIGHT}" y="${BOTTOM + 36}" text-anchor="end">ms since the update was written</text>`);
-  parts.push(`<text x="${LEFT}" y="${height - 8}">Solid: median of the runs. Band: 90 % of the runs. Dashed: formula for epidemics.</text>`);
+  parts.push(`<text x="${LEFT}" y="${height - 8}">Solid: median of the runs. Band: 90 % of the runs.</text>`);
   results.forEach(({ label, result }, place) => {
     const colour = COLOURS[place];
     const low = result.bands.map(band => [band.t, band.p5]);
     const high = result.bands.map(band => [band.t, band.p95]).reverse();
-    const model = until(result.model, last).map(point => [point.t, point.coverage]);
     parts.push(
       `<polygon points="${line([...low, ...high])}" fill="${colour}" fill-opacity=".2"/>`,
       `<polyline points="${line(result.bands.map(band => [band.t, band.p50]))}" fill="none" stroke="${colour}" stroke-width="2.5"/>`,
-      `<polyline points="${line(model)}" fill="none" stroke="${colour}" stroke-dasharray="6 4"/>`,
       `<rect x="${LEFT}" y="${BOTTOM + 26 + 14 * place}" width="12" height="4" fill="${colour}"/>`,
       `<text x="${LEFT + 18}" y="${BOTTOM + 32 + 14 * place}">${escaped(label)}</text>`);
   });

@@ -30,18 +30,21 @@ class SimulatorViewTest extends BrowserTest {
         page.waitForSelector("#figures th:text('mode sync')");
         page.waitForSelector("#figures th:text('mode async')");
         assertThat(page.querySelectorAll("#curve polygon")).hasSize(2);
-        assertThat(page.textContent("#curve")).contains("Solid: median", "Band: 90 %", "Dashed: formula");
+        assertThat(page.textContent("#curve")).contains("Solid: median", "Band: 90 %");
+        assertOnlyMeasurementsAreDrawn(2);
     }
 
     @Test
-    void timeAxisEndsWithTheMeasurementAndCutsTheFormula() {
+    void timeAxisEndsWithTheMeasurement() {
         page.navigate(server.url() + "/#simulator?mode=sync&runs=5");
         page.waitForSelector("#figures th:text('mode sync')");
 
-        assertThat(page.getAttribute("#curve polyline:not([stroke-dasharray])", "points"))
-                .endsWith(" 614.0,12.0");
-        assertThat(page.getAttribute("#curve polyline[stroke-dasharray]", "points"))
-                .contains(" 614.0,");
+        assertThat(page.getAttribute("#curve polyline", "points")).endsWith(" 614.0,12.0");
+    }
+
+    private void assertOnlyMeasurementsAreDrawn(int results) {
+        assertThat(page.locator("#curve polyline").count()).isEqualTo(results);
+        assertThat(page.innerText("#simulator")).doesNotContain("formula");
     }
 
     @Test
@@ -76,6 +79,7 @@ class SimulatorViewTest extends BrowserTest {
         page.waitForSelector("#figures th:text('partners 3')");
         assertThat(page.textContent("#figures thead")).contains("partners 1");
         assertThat(page.url()).contains("partners=3");
+        assertOnlyMeasurementsAreDrawn(2);
     }
 
     @ParameterizedTest
