@@ -145,11 +145,13 @@ function begin(inputs) {
       resolve(isDone);
     };
     running = finish;
+    let begun;
     const fail = text => { finish(false); failure.textContent = text; };
     events.addEventListener('waiting', () => { failure.textContent = 'Another simulation is running. Yours comes next.'; });
     events.addEventListener('progress', event => {
       failure.textContent = '';
-      status.textContent = `${event.data} of ${inputs.get('runs')} runs are done.`;
+      begun ??= performance.now();
+      status.textContent = progressOf(Number(event.data), Number(inputs.get('runs')), performance.now() - begun);
       progress.value = event.data / inputs.get('runs');
     });
     events.addEventListener('result', event => {
@@ -161,6 +163,13 @@ function begin(inputs) {
     events.addEventListener('failure', event => fail(event.data));
     events.onerror = () => fail('The server does not answer.');
   });
+}
+
+/** Says how many runs are done, and how long the others will take if that is a minute or more. */
+function progressOf(done, runs, millis) {
+  const minutes = done === 0 ? 0 : millis / done * (runs - done) / 60_000;
+  return `${done} of ${runs} runs are done.`
+    + (minutes < 1 ? '' : ` The others take about ${Math.round(minutes)} min. For an earlier result, choose fewer runs.`);
 }
 
 /** Cancels the running experiment: the server stops it when the connection closes. */
@@ -186,7 +195,7 @@ function show() {
     history.replaceState(null, '', `#simulator?${address}`);
   }
   const results = all.map(one => ({ label: label(one, all.filter(other => other !== one)), result: one.result }));
-  const picture = drawing(results);
+  const picture = drawing(results, document.getElementById('curve').clientWidth || innerWidth);
   document.getElementById('curve').replaceChildren(
     document.importNode(new DOMParser().parseFromString(picture, 'image/svg+xml').documentElement, true));
   document.querySelector('#figures thead').replaceChildren(row(['', ...results.map(one => one.label)], 'col'));

@@ -9,10 +9,15 @@ import com.microsoft.playwright.Page;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.simulator.Experiment;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +28,19 @@ class SimulatorViewTest extends BrowserTest {
 
     /** One second, and as much again for a machine that stalls. */
     private static final Duration CANCELLED_WITHIN = Duration.ofSeconds(2);
+
+    /** Returns the texts of the chart that lie outside it or on another text. */
+    private static final String MISPLACED_TEXTS = """
+            () => {
+              const chart = document.querySelector('#curve svg').getBoundingClientRect();
+              const texts = [...document.querySelectorAll('#curve text')];
+              return texts.filter(text => {
+                const a = text.getBoundingClientRect();
+                return a.left < chart.left || a.right > chart.right || a.bottom > chart.bottom
+                  || texts.filter(other => other !== text).map(other => other.getBoundingClientRect())
+                    .some(b => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom);
+              }).map(text => text.textContent).join();
+            }""";
 
     @Test
     void simulatorOpensWithResultsOfBothModes() {
@@ -116,6 +134,33 @@ class SimulatorViewTest extends BrowserTest {
         assertThat(page.innerText("#figures"))
                 .contains("measured, mean\tnot reached", "runs in which all got it\t0 %")
                 .doesNotContain(" ms");
+        assertThat(String.join(" ", page.locator("#curve text").allTextContents()))
+                .contains("in 100 % of the runs, the update did not reach all nodes");
+        assertThat(page.getAttribute("#curve polyline", "points"))
+                .startsWith("48.0,")
+                .contains(" 614.0,");
+        takePicture("simulator-loss-" + loss.substring(0, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1280, 800", "390, 720"})
+    void legendOfFourResultsWithLongLabelsCoversNothing(int width, int height) {
+        page.setViewportSize(width, height);
+        String beside = Stream.of(
+                        "nodes=5&runs=2&dissemination=rumor&fanout=2&interval=200ms&latency=10ms..100ms&seed=123456",
+                        "nodes=6&runs=3&mode=async&partners=2&loss=0.1&loss-of=exchanges&failed-exchanges=0.1",
+                        "nodes=3&runs=1&mode=async&loss=0.99")
+                .map(inputs -> "&beside=" + URLEncoder.encode(inputs, StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
+        page.navigate(server.url() + "/#simulator?nodes=8&runs=2&mode=async" + beside);
+        page.waitForSelector("#figures th:text('nodes 8')");
+
+        takePicture("simulator-legend-" + width);
+        assertThat(page.locator("#curve polygon").count()).isEqualTo(4);
+        assertThat(page.evaluate(MISPLACED_TEXTS)).isEqualTo("");
+        assertThat(Objects.requireNonNull(page.locator("#curve text").last().boundingBox()).height)
+                .isGreaterThan(11);
+        assertThat(page.evaluate("() => document.documentElement.scrollWidth")).isEqualTo(width);
     }
 
     @ParameterizedTest
