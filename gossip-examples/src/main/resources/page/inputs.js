@@ -57,14 +57,22 @@ const oneOf = (...words) => ({ read: text => words.find(word => word === text), 
 const COUNT = { read: count, rule: 'a whole number of 1 or more, with at most nine digits' };
 const SHARE = { read: share, rule: 'at least 0 % and less than 100 %, written as 10 % or 0.1' };
 
-/** The fields in the order of the form. One is left out if `applies` is false for the inputs before it. */
+/**
+ * The fields in the order of the form. One has no effect if `applies` is false for the inputs before it. It is then left
+ * out, unless it has a `fixed` value.
+ */
 const FIELDS = {
   nodes: COUNT,
   runs: COUNT,
   mode: oneOf('sync', 'async'),
   dissemination: { ...oneOf('auto', 'rumor', 'direct', 'tree', 'flood'), applies: read => read.get('mode') === 'sync' },
   fanout: { ...COUNT, applies: read => read.get('dissemination') === 'rumor' },
-  interval: { read: text => duration(text, 1), rule: '1 ms to 1 h in whole milliseconds, such as 200 ms or 1.5 s' },
+  interval: {
+    read: text => duration(text, 1),
+    rule: '1 ms to 1 h in whole milliseconds, such as 200 ms or 1.5 s',
+    applies: read => read.get('mode') === 'async' || read.get('dissemination') === 'rumor',
+    fixed: '1000ms', // The only rounds of the other strategies are those that repair lost pushes.
+  },
   latency: { read: latency, rule: '0 ms to 1 h in whole milliseconds, such as 20 ms' },
   loss: SHARE,
   seed: { read: text => /^-?\d{1,18}$/.exec(text)?.[0], rule: 'a whole number with at most 18 digits' },
@@ -81,7 +89,7 @@ const FIELDS = {
  */
 export function readInputs(textOf) {
   const inputs = new URLSearchParams();
-  for (const [name, { read, rule, applies = () => true }] of Object.entries(FIELDS)) {
+  for (const [name, { read, rule, fixed, applies = () => true }] of Object.entries(FIELDS)) {
     if (applies(inputs)) {
       const text = textOf(name).trim();
       const value = read(text);
@@ -91,7 +99,24 @@ export function readInputs(textOf) {
       if (value !== PLAIN[name]) {
         inputs.set(name, value);
       }
+    } else if (fixed) {
+      inputs.set(name, fixed);
     }
   }
   return inputs;
+}
+
+/**
+ * Returns the names of the fields that have no effect, given the others. Texts need not be valid.
+ *
+ * @param textOf returns the text of a field by its name
+ */
+export function idleFields(textOf) {
+  const inputs = new Map();
+  for (const [name, { read, applies = () => true }] of Object.entries(FIELDS)) {
+    if (applies(inputs)) {
+      inputs.set(name, read(textOf(name).trim()));
+    }
+  }
+  return Object.keys(FIELDS).filter(name => !inputs.has(name));
 }

@@ -1,6 +1,6 @@
 // Runs experiments on the server. The URL holds their inputs, so a link reproduces the results.
 import { drawing, figures } from './drawing.js';
-import { InputError, PLAIN, readInputs } from './inputs.js';
+import { InputError, PLAIN, idleFields, readInputs } from './inputs.js';
 
 /** False on the page of a node, whose process must not run simulations. */
 export const hasSimulator = document.querySelector('meta[name="gossip-simulator"]').content === 'true';
@@ -40,7 +40,7 @@ let isExample = false;
 export function prepare() {
   form.addEventListener('submit', event => {
     event.preventDefault();
-    const inputs = inputsOf(new FormData(form));
+    const inputs = inputsOf(formTexts());
     if (inputs) {
       kept = isExample ? [] : kept;
       isExample = false;
@@ -64,8 +64,10 @@ export function prepare() {
     show();
     run.focus();
   });
+  form.addEventListener('input', disableIdleFields);
+  disableIdleFields();
   window.addEventListener('hashchange', follow);
-  window.addEventListener('pagehide', () => sessionStorage.setItem(SAVED, new URLSearchParams(new FormData(form))));
+  window.addEventListener('pagehide', () => sessionStorage.setItem(SAVED, formTexts()));
   follow();
   if (performance.getEntriesByType('navigation')[0]?.type === 'reload') {
     fill(new URLSearchParams(sessionStorage.getItem(SAVED) ?? ''));
@@ -105,6 +107,19 @@ function fill(texts) {
     }
   }
   models.open ||= Object.keys(PLAIN).some(name => form.elements[name].value !== PLAIN[name]);
+  disableIdleFields();
+}
+
+/** The texts of all fields. FormData would omit those that are disabled. */
+function formTexts() {
+  return new URLSearchParams([...DEFAULTS.keys()].map(name => [name, form.elements[name].value]));
+}
+
+function disableIdleFields() {
+  const idle = idleFields(name => form.elements[name].value);
+  for (const name of DEFAULTS.keys()) {
+    form.elements[name].disabled = idle.includes(name);
+  }
 }
 
 /** Returns the inputs for these texts of the fields. If one is not valid, shows why, and returns undefined. */
@@ -180,7 +195,8 @@ function end() {
 /** Labels a result with the inputs in which it differs from the others, or with its main inputs if it is alone. */
 function label(one, others) {
   const value = (result, name) => result.inputs.get(name) ?? PLAIN[name];
-  const names = [...new Set([...one.inputs.keys(), ...Object.keys(PLAIN)])].filter(name => others.length > 0
+  const idle = idleFields(name => value(one, name) ?? '');
+  const names = [...DEFAULTS.keys()].filter(name => !idle.includes(name)).filter(name => others.length > 0
     ? others.some(other => value(one, name) !== value(other, name))
     : ['nodes', 'mode', 'interval', 'loss'].includes(name));
   return names.map(name => `${name} ${value(one, name) || 'all'}`).join(', ') || 'the same again';

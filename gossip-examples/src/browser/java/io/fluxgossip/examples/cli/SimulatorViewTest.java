@@ -194,6 +194,7 @@ class SimulatorViewTest extends BrowserTest {
         page.click("nav a[href='#simulator']");
         page.waitForSelector("#figures th:text('mode async')");
         page.click("#models summary");
+        page.selectOption("#experiment [name=mode]", "async");
         String figures = page.innerText("#figures");
 
         assertRefused("nodes", "nodes must be a whole number of 1 or more", "", "0", "2.5", "many");
@@ -225,6 +226,7 @@ class SimulatorViewTest extends BrowserTest {
     @Test
     void simulatorRunsWithTheValuesThatWereTyped() throws IOException {
         page.click("nav a[href='#simulator']");
+        page.selectOption("#experiment [name=mode]", "async");
         page.fill("#experiment [name=runs]", "2");
         page.fill("#experiment [name=interval]", "1,000 ms");
         page.fill("#experiment [name=latency]", "1.1 s");
@@ -235,6 +237,27 @@ class SimulatorViewTest extends BrowserTest {
         Download result = page.waitForDownload(() -> page.click("#json"));
         assertThat(Files.readString(result.path()))
                 .contains("\"interval\":\"1000ms\"", "\"latency\":\"1100ms\"", "\"loss\":0.007,");
+    }
+
+    @Test
+    void fieldsWithoutEffectAreDisabled() {
+        page.navigate(server.url() + "/#simulator?nodes=5&runs=1&mode=async&loss=0.1");
+        page.waitForSelector("#figures th:text('nodes 5')");
+        assertDisabled("dissemination", "fanout");
+
+        page.fill("#experiment [name=loss]", "0 %");
+        assertDisabled("dissemination", "fanout", "loss-of");
+        page.selectOption("#experiment [name=mode]", "sync");
+        assertDisabled("fanout", "interval", "partners", "loss-of");
+        page.selectOption("#experiment [name=dissemination]", "rumor");
+        assertDisabled("partners", "loss-of");
+        page.selectOption("#experiment [name=mode]", "async");
+        assertDisabled("dissemination", "fanout", "loss-of");
+    }
+
+    private void assertDisabled(String... fields) {
+        assertThat(page.locator("#experiment [name]:disabled").evaluateAll("all => all.map(field => field.name)"))
+                .isEqualTo(List.of(fields));
     }
 
     @Test
@@ -251,7 +274,7 @@ class SimulatorViewTest extends BrowserTest {
     }
 
     private void assertReloadKeepsTheForm(String result) {
-        String texts = "() => [...new FormData(document.getElementById('experiment'))].join(' ')";
+        String texts = "() => [...document.querySelectorAll('#experiment [name]')].map(field => field.value).join(' ')";
         page.waitForSelector("#figures th:text('" + result + "')");
         Object before = page.evaluate(texts);
         page.reload();

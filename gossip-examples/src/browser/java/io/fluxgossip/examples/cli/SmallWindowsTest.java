@@ -28,6 +28,11 @@ class SmallWindowsTest extends BrowserTest {
               }).map(box => box.textContent).join();
             }""";
 
+    /** Returns the texts that are wider than their place. */
+    private static final String OVERFLOWING_TEXTS = """
+            () => [...document.querySelectorAll('.card :is(dt, dd, p)')]
+              .filter(text => text.scrollWidth > text.clientWidth).map(text => text.textContent).join()""";
+
     private final int width;
     private final int height;
 
@@ -59,6 +64,8 @@ class SmallWindowsTest extends BrowserTest {
     void detailsOpenInTheWindowAndShowLongKeysWithTheirValues() {
         String family = "👨‍👩‍👧";
         write("node-1", "flags", "k".repeat(45), "short");
+        awaitText("took-what", "kkk");
+        assertThat(page.evaluate(OVERFLOWING_TEXTS)).isEqualTo("");
         write("node-1", "flags", "long", "v".repeat(99) + family + "cut");
         awaitOnAll("k".repeat(45), "short");
         awaitText("wave", "on all 5 nodes");
