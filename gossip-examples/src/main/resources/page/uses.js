@@ -80,7 +80,10 @@ function sentencesOf({ holder, held, reader, members, lacking, awaited, uncounte
   const sentences = [];
   const value = `“${short(textOf(held))}”`;
   // The reader does not wait for a write of a node that is not its member.
-  if (!isEmitted && (holder === reader || members.includes(holder))) {
+  const isAwaited = holder === reader || members.includes(holder);
+  if (!isEmitted && reader && members.length === 0) {
+    sentences.push(`converged() emits nothing while ${reader} has no other member.`);
+  } else if (!isEmitted && isAwaited) {
     sentences.push(awaited.length > 0 ? `converged() waits for ${list(awaited)}.`
       : lacking.includes(reader) ? `converged() waits until the write reaches ${reader}.` : 'converged() waits for confirmations.');
   }

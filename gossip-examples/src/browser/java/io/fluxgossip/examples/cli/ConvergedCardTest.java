@@ -2,6 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.fixtures.Await;
 import java.time.Duration;
@@ -72,9 +73,6 @@ class ConvergedCardTest extends BrowserTest {
                 .as("a subscription that began after the failures")
                 .contains("does not count node-3, node-4 and node-5, which node-1");
 
-        perform("nodes", "node-1", "kill");
-        awaitText("waiting", "node-3, node-4 and node-5, which node-2 regards as failed");
-
         write("node-5", "visits", "home", "1");
         awaitInNodes("1", 5);
         awaitText("converged", "1");
@@ -90,7 +88,7 @@ class ConvergedCardTest extends BrowserTest {
     }
 
     @Test
-    void stoppedNodeIsNamedAsFailedOnceTheReaderRegardsItSo() {
+    void stoppedNodesAreNamedAsFailedOnceTheReaderRegardsThemSo() {
         perform("nodes", "node-4", "kill");
         write("node-2", "later");
 
@@ -101,6 +99,11 @@ class ConvergedCardTest extends BrowserTest {
         perform("nodes", "node-4", "start");
         page.waitForFunction("() => !document.getElementById('waiting').textContent.includes('failed')");
         assertThat(node("node-1").currentMembers()).extracting(Member::name).contains("node-4");
+
+        fleet.up().stream().limit(4).forEach(GossipNode::dispose);
+        awaitText("waiting", "does not count node-1, node-2, node-3 and node-4, which node-5 regards as failed");
+        assertThat(page.textContent("#waiting"))
+                .startsWith("converged() emits nothing while node-5 has no other member.");
     }
 
     @Test
