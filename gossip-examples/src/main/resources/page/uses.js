@@ -95,7 +95,7 @@ function sentencesOf({ holder, held, reader, members, lacking, awaited, uncounte
     sentences.push(`${list(lacking)} ${lacking.length === 1 ? 'lacks' : 'lack'} ${held === null ? 'the removal' : value}.`);
   }
   if (reader && uncounted.length > 0) {
-    sentences.push(`converged() does not count ${list(uncounted, Infinity)}, which ${reader} regards as failed or has not met.`);
+    sentences.push(`converged() does not wait for ${list(uncounted, Infinity)}, which ${reader} regards as failed or has not met.`);
   }
   return sentences;
 }

@@ -63,7 +63,7 @@ class ConvergedCardTest extends BrowserTest {
         awaitText("waiting", "converged() waits for node-3, node-4 and node-5. node-1 and node-2 lack “right”.");
 
         awaitMembersOfReader("node-2");
-        awaitText("waiting", "does not count node-3, node-4 and node-5, which node-1 regards as failed");
+        awaitText("waiting", "does not wait for node-3, node-4 and node-5, which node-1 regards as failed");
         awaitText("converged", "left");
         assertThat(page.textContent("#waiting")).doesNotContain("waits");
 
@@ -71,7 +71,7 @@ class ConvergedCardTest extends BrowserTest {
         awaitText("held-by", "home in visits");
         assertThat(page.textContent("#waiting"))
                 .as("a subscription that began after the failures")
-                .contains("does not count node-3, node-4 and node-5, which node-1");
+                .contains("does not wait for node-3, node-4 and node-5, which node-1");
 
         write("node-5", "visits", "home", "1");
         awaitInNodes("1", 5);
@@ -93,7 +93,7 @@ class ConvergedCardTest extends BrowserTest {
         write("node-2", "later");
 
         awaitMembersOfReader("node-2", "node-3", "node-5");
-        awaitText("waiting", "does not count node-4, which node-1 regards as failed");
+        awaitText("waiting", "does not wait for node-4, which node-1 regards as failed");
         awaitConverged("later");
 
         perform("nodes", "node-4", "start");
@@ -101,7 +101,7 @@ class ConvergedCardTest extends BrowserTest {
         assertThat(node("node-1").currentMembers()).extracting(Member::name).contains("node-4");
 
         fleet.up().stream().limit(4).forEach(GossipNode::dispose);
-        awaitText("waiting", "does not count node-1, node-2, node-3 and node-4, which node-5 regards as failed");
+        awaitText("waiting", "does not wait for node-1, node-2, node-3 and node-4, which node-5 regards as failed");
         assertThat(page.textContent("#waiting"))
                 .startsWith("converged() emits nothing while node-5 has no other member.");
     }
