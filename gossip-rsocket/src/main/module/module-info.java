@@ -37,9 +37,6 @@ module io.fluxgossip.rsocket {
     requires static dev.openfeature.sdk;
     requires static spring.boot.test;
     requires static spring.boot.web.server;
-    requires static spring.cloud.shared;
-    requires static spring.cloud.context;
-    requires static spring.cloud.loadbalancer;
     requires static spring.context.support;
     requires static spring.tx;
 
