@@ -12,10 +12,10 @@ import java.util.UUID;
 public class Training {
     static void main() {
         RSocketGossip training = RSocketGossip.cluster("training").secret(Keyring.of(UUID.randomUUID().toString()));
-        var spec = TopicSpec.of("training", Codec.utf8(), Codec.json(Integer.class));
+        var spec = TopicSpec.of("training", Codec.utf8(), Codec.utf8());
         try (GossipNode first = training.name("a").startNow(ofSeconds(10));
                 GossipNode second = training.name("b").seeds(Seeds.fixed(first.address())).startNow(ofSeconds(10))) {
-            first.topic(spec).put("key", 1).flatMap(second.topic(spec)::await).block(ofSeconds(10));
+            first.topic(spec).put("key", "value").flatMap(second.topic(spec)::await).block(ofSeconds(10));
             first.topic(spec).remove("key").block(ofSeconds(10));
         }
     }

@@ -13,13 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes an AOT cache from the shop's jar in the steps of the buildpack, and runs two instances with it. */
+/** Makes an AOT cache from the shop's jar with the commands of docs/production.md, and runs two instances with it. */
 class AotCacheTest {
 
     private static final Duration LIMIT = RunningShop.LIMIT.multipliedBy(4);
@@ -56,8 +57,8 @@ class AotCacheTest {
         Files.writeString(
                 folder.resolve("production.yaml"),
                 Manual.blocks(Manual.page("production"), "yaml").get(0));
-        Path jar = Files.copy(Path.of("target/spring-shop.jar"), folder.resolve("shop.jar"));
-        succeed(java("-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "shop"));
+        Files.copy(Path.of("target/spring-shop.jar"), folder.resolve("shop.jar"));
+        succeed(printedCommand("extract"));
 
         train();
 
@@ -69,7 +70,8 @@ class AotCacheTest {
         }
         assertThat(folder.resolve("second.log"))
                 .content()
-                .contains("io.fluxgossip.protocol.GossipCore source: shared objects file");
+                .contains("io.fluxgossip.protocol.GossipCore source: shared objects file")
+                .doesNotContain("restricted method");
     }
 
     /** The port of the node and of the web server is taken, and it is the seed too. */
@@ -79,16 +81,16 @@ class AotCacheTest {
                     .configureBlocking(false);
             int port = taken.socket().getLocalPort();
 
-            succeed(java(
-                    "-XX:AOTCacheOutput=shop.aot",
-                    "-Dspring.context.exit=onRefresh",
-                    "-jar",
-                    "shop/shop.jar",
+            ProcessBuilder training = printedCommand("-XX:AOTCacheOutput=");
+            Collections.addAll(
+                    training.command(),
                     "--shop.database=database",
                     "--server.address=127.0.0.1",
                     "--server.port=" + port,
                     "--fluxgossip.bind=127.0.0.1:" + port,
-                    "--fluxgossip.seeds=127.0.0.1:" + port));
+                    "--fluxgossip.seeds=127.0.0.1:" + port);
+
+            succeed(training);
 
             assertThat(taken.accept()).as("a connection to the seed").isNull();
         }
@@ -96,14 +98,19 @@ class AotCacheTest {
 
     /** With {@code -XX:AOTMode=on}, the JVM fails if it cannot use the cache. */
     private ProcessBuilder withCache() throws IOException {
-        return java("-XX:AOTMode=on", "-XX:AOTCache=shop.aot", "-Xlog:class+load", "-jar", "shop/shop.jar");
+        return printedCommand("-XX:AOTCache=", "-XX:AOTMode=on", "-Xlog:class+load");
     }
 
-    private ProcessBuilder java(String... arguments) throws IOException {
+    /** Returns the command of the manual that contains the text, with further options for the JVM. */
+    private ProcessBuilder printedCommand(String text, String... options) throws IOException {
+        String printed = Manual.commands("production", "spring.context.exit").stream()
+                .filter(line -> line.contains(text))
+                .findFirst()
+                .orElseThrow();
         List<String> command = new ArrayList<>(List.of(ChildJvm.JAVA.toString()));
         command.addAll(ShopProcess.OPTIONS);
-        command.addAll(List.of(trainingOptions().split(" ", -1)));
-        command.addAll(List.of(arguments));
+        command.addAll(List.of(options));
+        command.addAll(List.of(printed.substring("java ".length()).split(" ", -1)));
         return new ProcessBuilder(command).directory(folder.toFile());
     }
 
