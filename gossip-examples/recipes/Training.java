@@ -12,11 +12,18 @@ import java.util.UUID;
 public class Training {
     static void main() {
         RSocketGossip training = RSocketGossip.cluster("training").secret(Keyring.of(UUID.randomUUID().toString()));
+        // With the codecs of your own topics, the cache covers those too.
         var spec = TopicSpec.of("training", Codec.utf8(), Codec.utf8());
         try (GossipNode first = training.name("a").startNow(ofSeconds(10));
                 GossipNode second = training.name("b").seeds(Seeds.fixed(first.address())).startNow(ofSeconds(10))) {
-            first.topic(spec).put("key", "value").flatMap(second.topic(spec)::await).block(ofSeconds(10));
-            first.topic(spec).remove("key").block(ofSeconds(10));
+            Topic<String, String> writer = first.topic(spec);
+            Topic<String, String> reader = second.topic(spec);
+            reader.changes().subscribe();
+            // The cache records which methods are hot, and a later start compiles those early.
+            for (int update = 0; update < 2_000; update++) {
+                writer.put("key", "value " + update).flatMap(reader::await).block(ofSeconds(10));
+            }
+            writer.remove("key").block(ofSeconds(10));
         }
     }
 }

@@ -32,8 +32,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.support.DefaultLifecycleProcessor;
-import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
@@ -121,7 +119,11 @@ public final class GossipAutoConfiguration {
                 ObjectProvider<ObservationRegistry> observations,
                 ObjectProvider<GossipCustomizer> customizers,
                 BeanFactory beans) {
-            if (!settings.enabled() || isTrainingRun()) {
+            if (!settings.enabled()) {
+                return local(settings, meters);
+            }
+            if (TrainingRun.isActive()) {
+                TrainingRun.sendUpdates();
                 return local(settings, meters);
             }
             String application = environment.getProperty("spring.application.name", "");
@@ -171,12 +173,6 @@ public final class GossipAutoConfiguration {
                         taken.getMessage());
                 return local(settings, meters);
             }
-        }
-
-        /** Whether Spring only creates the beans and then halts, as for a class-data archive. */
-        private static boolean isTrainingRun() {
-            return "onRefresh"
-                    .equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
         }
 
         /** Starts a node without a port, a file or a certificate. */

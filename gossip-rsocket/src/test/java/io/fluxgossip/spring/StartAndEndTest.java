@@ -17,7 +17,6 @@ import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.features.GossipFeatureProvider;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.lang.reflect.InvocationTargetException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,7 +50,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.SpringProperties;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -543,27 +540,5 @@ class StartAndEndTest {
 
             assertThat(node.isDisposed()).isTrue();
         }
-    }
-
-    /** Spring reads the property once, when the first context starts, so this JVM is not halted. */
-    @Test
-    void trainingRunOpensNoPortAndWritesNoStore(@TempDir Path store) {
-        new ApplicationContextRunner().run(context -> assertThat(context).hasNotFailed());
-        SpringProperties.setProperty("spring.context.exit", "onRefresh");
-        try {
-            Applications.shop()
-                    .withPropertyValues(
-                            "fluxgossip.bind=" + peer.address(),
-                            "fluxgossip.seeds=" + peer.address(),
-                            "fluxgossip.storage=" + store)
-                    .run(context -> assertThat(
-                                    context.getBean(GossipNode.class).address().port())
-                            .isZero());
-        } finally {
-            SpringProperties.setProperty("spring.context.exit", null);
-        }
-
-        assertThat(store).isEmptyDirectory();
-        assertThat(peer.currentMembers()).isEmpty();
     }
 }

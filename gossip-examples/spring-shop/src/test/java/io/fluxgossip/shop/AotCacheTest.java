@@ -53,7 +53,7 @@ class AotCacheTest {
 
     @Test
     @Tag("long")
-    void trainingStaysOffTheNetworkAndTwoInstancesShareAFlagWithItsCache() throws IOException {
+    void trainingAvoidsTheRealClusterAndTwoInstancesShareAFlagWithItsCache() throws IOException {
         Files.writeString(
                 folder.resolve("production.yaml"),
                 Manual.blocks(Manual.page("production"), "yaml").get(0));
@@ -71,6 +71,7 @@ class AotCacheTest {
         assertThat(folder.resolve("second.log"))
                 .content()
                 .contains("io.fluxgossip.protocol.GossipCore source: shared objects file")
+                .contains("io.fluxgossip.rsocket.SocketLink source: shared objects file")
                 .doesNotContain("restricted method");
     }
 
