@@ -83,8 +83,8 @@ class DepartedCounterWriterTest {
 
         Object store = ((LocalTopic<?, ?>) counters).store();
         HashTrie<?, ?> keys = (HashTrie<?, ?>) Internals.field(Internals.field(store, "snapshot"), "keys");
-        assertThat(keys.values().map(key -> (Entry) Internals.field(key, "changedCell")))
-                .hasSize(COUNTERS)
-                .allMatch(Internals.replicaOf(counters)::holds);
+        List<Entry> changedCells = new ArrayList<>();
+        keys.forEach((_, key) -> changedCells.add((Entry) Internals.field(key, "changedCell")));
+        assertThat(changedCells).hasSize(COUNTERS).allMatch(Internals.replicaOf(counters)::holds);
     }
 }

@@ -50,6 +50,13 @@ class ViewStormTest {
             "numbers", number -> Bytes.utf8("" + number), bytes -> Integer.valueOf(bytes.toUtf8()));
     private static final List<String> TOPICS = List.of("a", "b");
 
+    /** What the second input of the pipelines is. */
+    private enum Source {
+        TOPIC,
+        DIFFS,
+        MAPS
+    }
+
     /** The streams of a view, whose elements are checked. */
     private enum Check {
         STATES,
@@ -139,6 +146,7 @@ class ViewStormTest {
     private static final class Run {
         private final SplittableRandom random;
         private final int keys;
+        private final Source source;
         private final List<Topic<String, Integer>> topics;
         private final List<RandomPipeline> pipelines;
         private final List<Reader> readers = new ArrayList<>();
@@ -153,6 +161,8 @@ class ViewStormTest {
         Run(long seed, GossipNode node, int keys) {
             this.random = new SplittableRandom(seed);
             this.keys = keys;
+            this.source = List.of(Source.TOPIC, Source.DIFFS, Source.TOPIC, Source.MAPS)
+                    .get(Math.floorMod(seed, 4));
             this.topics = TOPICS.stream()
                     .map(name -> node.topic(TopicSpec.of(name, Codec.utf8(), NUMBERS)))
                     .toList();
@@ -162,8 +172,17 @@ class ViewStormTest {
                         .block(LIMIT);
                 moments.get(i).add(topics.get(i).snapshot());
             }
-            this.pipelines = RandomPipeline.draw(
-                    random, topics.get(0).view(), topics.get(1).view(), keys);
+            this.pipelines = RandomPipeline.draw(random, topics.get(0).view(), secondView(node), keys);
+        }
+
+        /** Half of the runs mix the view of a topic with that of a stream, which follows the second topic. */
+        private View<String, Integer> secondView(GossipNode node) {
+            View<String, Integer> view = topics.get(1).view();
+            return switch (source) {
+                case TOPIC -> view;
+                case DIFFS -> node.view(view.diffs(Duration.ZERO));
+                case MAPS -> node.viewOfMaps(view.states().map(rows -> new HashMap<>(rows)));
+            };
         }
 
         String anyKey() {
@@ -275,7 +294,8 @@ class ViewStormTest {
             this.name = pipeline.text() + "." + stream;
             this.expected = (first, second) -> shown.apply(pipeline.query()
                     .apply(run.moments.get(0).get(first), run.moments.get(1).get(second)));
-            this.subscription = new Element("none", run.newest(0), run.newest(1));
+            // The view of a stream is no barrier, so its first element may be of a moment before the subscription.
+            this.subscription = new Element("none", run.newest(0), run.source == Source.TOPIC ? run.newest(1) : 0);
             elements.map(value -> new Element(value, run.newest(0), run.newest(1)))
                     .subscribe(subscriber);
         }

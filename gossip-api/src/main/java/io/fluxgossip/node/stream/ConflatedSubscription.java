@@ -109,7 +109,8 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         }
     }
 
-    private static boolean isLasting(ContextView context) {
+    /** Returns whether a context contains {@link #LASTING}. */
+    public static boolean isLasting(ContextView context) {
         return context.hasKey(ConflatedSubscription.class);
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the successive snapshots of a topic for one subscriber, the first one only as far as it is read. So a
  * subscriber that takes one element as a barrier does not pay for a large topic. A lookup decodes one value; any other
- * read decodes the whole map, and so does {@link #finishFirst}.
+ * read decodes the whole map, and so does {@link #tryPrepare}.
  *
  * <p>Any thread may read the first map.
  */
@@ -48,8 +48,19 @@ public final class LazyStates<K, V> {
         return first;
     }
 
-    /** Decodes the rest of the first map, because the subscriber wants further ones, which cost only their changes. */
-    public void finishFirst() {
+    /**
+     * Implements the {@link Preparation} of the states after the first one. It is also called with the first one when
+     * the subscriber wants more, since later states then cost only their changes.
+     */
+    public boolean tryPrepare(EncodedSnapshot snapshot, Runnable retry) {
+        if (first != null && !decoder.tryAdvanceTo(first.snapshot, this::takeOrDecode, retry)) {
+            return false;
+        }
+        finishFirst();
+        return decoder.tryAdvanceTo(snapshot, this::takeOrDecode, retry);
+    }
+
+    private void finishFirst() {
         if (first != null) {
             first.rows();
             first = null;

@@ -1,11 +1,11 @@
 package io.fluxgossip.node.stream;
 
 import io.fluxgossip.codec.SameContent;
+import io.fluxgossip.node.stream.EncodedValue.Use;
 import io.fluxgossip.protocol.table.HashTrie;
 import java.io.Serializable;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -16,129 +16,104 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent (immutable, structurally shared) map of decoded keys and values. It holds the states of topics and the
- * results of views, whose entries are called <i>rows</i>. A modified copy, and the difference to an earlier copy, cost
- * time in proportion to the change. Keys and values are never null.
+ * A persistent (immutable, structurally shared) map of the application's keys and values. It holds the states of topics
+ * and the results of views, whose entries are called <i>rows</i>. A modified copy, and the difference to an earlier
+ * copy, cost time in proportion to the change. Keys and values are never null, and keys need {@code equals} and {@code
+ * hashCode} only.
  *
- * <p>Keys need {@code equals} and {@code hashCode} only: the underlying {@link HashTrie} maps each hash code to the
- * <i>chain</i> of the rows that have it, an array in which keys and values alternate. Chains of 30 rows are normal if
- * keys are records of small numbers, so a row keeps its place in its chain, and two chains are compared in one pass.
+ * <p>A value may be held as an {@link EncodedValue}, which the methods of {@link Map} decode.
  */
 @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
 public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable, SameContent.ComparesItself {
 
-    private static final Object[] NO_ROWS = {};
+    private final transient RowTree tree;
 
-    private final transient HashTrie<Integer, Object[]> byHash;
-    private final transient int size;
+    /** Receives a row that has changed. Null stands for no row. */
+    @FunctionalInterface
+    public interface RowConsumer<K, V> {
+        void accept(K key, @Nullable Row<K, V> before, @Nullable Row<K, V> after);
+    }
 
-    private Rows(HashTrie<Integer, Object[]> byHash, int size) {
-        this.byHash = byHash;
-        this.size = size;
+    private Rows(RowTree tree) {
+        this.tree = tree;
     }
 
     public static <K, V> Rows<K, V> empty() {
-        return new Rows<>(HashTrie.<Integer, Object[]>empty(), 0);
+        return new Rows<>(RowTree.EMPTY);
     }
 
     /** Returns this map with another value for a key, or without the key if the value is null. */
     public Rows<K, V> with(K key, @Nullable V value) {
-        return with(key, value, /* comparesContent= */ false);
+        return withHeld(key, value);
     }
 
     /** Works like {@link #with}, but returns this map if the present value has the {@link SameContent}. */
     public Rows<K, V> withIfChanged(K key, @Nullable V value) {
-        return with(key, value, /* comparesContent= */ true);
+        int hash = RowTree.hashOf(key);
+        Object before = tree.get(hash, key);
+        return SameContent.test(valueOf(before, Use.PASSING), value)
+                ? this
+                : new Rows<>(tree.with(hash, key, value, 0));
     }
 
-    private Rows<K, V> with(K key, @Nullable V value, boolean comparesContent) {
-        Integer hash = key.hashCode();
-        Object[] chain = Objects.requireNonNullElse(byHash.get(hash), NO_ROWS);
-        int index = indexOf(chain, key, 0);
-        V before = valueAt(chain, index);
-        if (before == value || (comparesContent && SameContent.test(before, value))) {
-            return this;
-        }
-        int added = (value == null ? 0 : 1) - (before == null ? 0 : 1);
-        Object[] changed = Arrays.copyOf(chain, chain.length + 2 * added);
-        if (value == null) {
-            System.arraycopy(chain, index + 2, changed, index, changed.length - index);
-        } else {
-            changed[index] = before == null ? key : chain[index];
-            changed[index + 1] = value;
-        }
-        return new Rows<>(byHash.with(hash, changed.length == 0 ? null : changed), size + added);
+    /** Works like {@link #with} for the row of another map, whose value stays encoded if it is. */
+    public Rows<K, V> withRow(K key, @Nullable Row<K, ? extends V> row) {
+        return withHeld(key, row == null ? null : row.held());
     }
 
-    /**
-     * Returns the index of a key in a chain, or the length of the chain if it is absent. It tries {@code hint} first.
-     */
-    private static int indexOf(Object[] chain, Object key, int hint) {
-        if (hint < chain.length && chain[hint] == key) {
-            return hint;
-        }
-        int index = 0;
-        while (index < chain.length && !chain[index].equals(key)) {
-            index += 2;
-        }
-        return index;
+    Rows<K, V> withHeld(K key, @Nullable Object held) {
+        int hash = RowTree.hashOf(key);
+        return tree.get(hash, key) == held ? this : new Rows<>(tree.with(hash, key, held, 0));
     }
 
-    @SuppressWarnings("unchecked") // even places of a chain hold keys
-    private K keyAt(Object[] chain, int index) {
-        return (K) chain[index];
+    @Nullable
+    Object heldFor(@Nullable Object key) {
+        return key == null ? null : tree.get(RowTree.hashOf(key), key);
     }
 
-    @SuppressWarnings("unchecked") // odd places of a chain hold values
-    private @Nullable V valueAt(Object[] chain, int index) {
-        return index < chain.length ? (V) chain[index + 1] : null;
+    /** Returns the row of a key without decoding its value; null if there is none. */
+    public @Nullable Row<K, V> rowOf(K key) {
+        return rowOf(key, heldFor(key));
+    }
+
+    private @Nullable Row<K, V> rowOf(Object key, @Nullable Object held) {
+        return held == null ? null : Row.of(key, held);
+    }
+
+    private @Nullable V valueOf(@Nullable Object held, Use use) {
+        return held == null ? null : EncodedValue.<V>valueOf(held, use);
     }
 
     /**
-     * Returns the first part of this map in the order of hashes, to be compared with other parts only: its size is an
-     * estimate.
+     * Returns the first part of this map in the order of hashes.
      *
      * @param share the part of all hashes, from 0 to 1
      */
     public Rows<K, V> head(double share) {
-        return share >= 1 ? this : new Rows<>(byHash.head(share), (int) (share * size));
+        return share >= 1 ? this : new Rows<>(tree.below((int) (long) (share * (1L << Integer.SIZE)), 0));
     }
 
     /** Passes each row that was added, removed, or has another content than in an earlier map to the consumer. */
     public void forEachChangeSince(Rows<K, V> earlier, HashTrie.ChangeConsumer<K, V> consumer) {
         forEachReplacedSince(earlier, (key, before, after) -> {
-            if (!SameContent.test(before, after)) {
-                consumer.accept(key, before, after);
+            V oldValue = before == null ? null : before.value();
+            V newValue = after == null ? null : after.value();
+            if (!SameContent.test(oldValue, newValue)) {
+                consumer.accept(key, oldValue, newValue);
             }
         });
     }
 
-    /** Passes each row whose value is another object than in an earlier map to the consumer. */
-    private void forEachReplacedSince(Rows<K, V> earlier, HashTrie.ChangeConsumer<K, V> consumer) {
-        earlier.byHash.forEachChange(
-                byHash,
-                (hash, old, current) -> compare(
-                        Objects.requireNonNullElse(old, NO_ROWS),
-                        Objects.requireNonNullElse(current, NO_ROWS),
-                        consumer));
+    /** Passes on each row that may have another content than in an earlier map. No value is decoded. */
+    @SuppressWarnings("unchecked") // the tree has only keys of this map
+    public void forEachReplacedSince(Rows<K, V> earlier, RowConsumer<K, V> consumer) {
+        earlier.tree.forEachChange(
+                tree, 0, (key, before, after) -> consumer.accept((K) key, rowOf(key, before), rowOf(key, after)));
     }
 
-    private void compare(Object[] old, Object[] current, HashTrie.ChangeConsumer<K, V> consumer) {
-        int keptRows = 0;
-        for (int index = 0; index < old.length; index += 2) {
-            V after = valueAt(current, indexOf(current, old[index], 2 * keptRows));
-            if (after != valueAt(old, index)) {
-                consumer.accept(keyAt(old, index), valueAt(old, index), after);
-            }
-            keptRows += after == null ? 0 : 1;
-        }
-        int addedRows = current.length / 2 - keptRows;
-        for (int index = current.length - 2; addedRows > 0; index -= 2) {
-            if (indexOf(old, current[index], index) == old.length) {
-                consumer.accept(keyAt(current, index), null, valueAt(current, index));
-                addedRows--;
-            }
-        }
+    /** Returns whether a key may have another content than in an earlier map. No value is decoded. */
+    public boolean isReplacedSince(Rows<K, V> earlier, K key) {
+        return heldFor(key) != earlier.heldFor(key);
     }
 
     /** Returns whether both maps have the same keys, with values of the {@link SameContent}. */
@@ -147,30 +122,52 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable,
         return other instanceof Rows<?, ?> rows && allRowsMatch(rows, SameContent::test);
     }
 
-    @SuppressWarnings("unchecked") // rows of any types can be compared
+    /** Each subscriber of a view makes the same comparison, so they share what it decodes. */
     private boolean allRowsMatch(Rows<?, ?> other, BiPredicate<@Nullable Object, @Nullable Object> match) {
-        boolean[] allMatch = {other.size == size};
+        boolean[] allMatch = {other.size() == size()};
         if (allMatch[0]) {
-            forEachReplacedSince(
-                    (Rows<K, V>) other, (key, before, after) -> allMatch[0] = allMatch[0] && match.test(before, after));
+            other.tree.forEachChange(
+                    tree,
+                    0,
+                    (_, before, after) -> allMatch[0] =
+                            allMatch[0] && match.test(valueOf(before, Use.SHARED), valueOf(after, Use.SHARED)));
         }
         return allMatch[0];
     }
 
     @Override
     public @Nullable V get(@Nullable Object key) {
-        Object[] chain = key == null ? null : byHash.get(key.hashCode());
-        return key == null || chain == null ? null : valueAt(chain, indexOf(chain, key, 0));
+        return valueOf(heldFor(key), Use.REPEATED);
     }
 
     @Override
     public boolean containsKey(@Nullable Object key) {
-        return get(key) != null;
+        return heldFor(key) != null;
     }
 
     @Override
     public int size() {
-        return size;
+        return tree.size();
+    }
+
+    @Override
+    public Set<K> keySet() {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<K> iterator() {
+                return tree.<K, V>rows().map(Row::key).iterator();
+            }
+
+            @Override
+            public boolean contains(@Nullable Object key) {
+                return containsKey(key);
+            }
+
+            @Override
+            public int size() {
+                return tree.size();
+            }
+        };
     }
 
     @Override
@@ -178,19 +175,14 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable,
         return new AbstractSet<>() {
             @Override
             public Iterator<Map.Entry<K, V>> iterator() {
-                return byHash.values()
-                        .<Map.Entry<K, V>>mapMulti((chain, entries) -> {
-                            for (int index = 0; index < chain.length; index += 2) {
-                                entries.accept(
-                                        Map.entry(keyAt(chain, index), Objects.requireNonNull(valueAt(chain, index))));
-                            }
-                        })
+                return tree.<K, V>rows()
+                        .map(row -> Map.entry(row.key(), EncodedValue.<V>valueOf(row.held(), Use.REPEATED)))
                         .iterator();
             }
 
             @Override
             public int size() {
-                return size;
+                return tree.size();
             }
         };
     }

@@ -4,7 +4,10 @@ import io.fluxgossip.Snapshot;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.codec.EntryCodec;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +15,7 @@ import reactor.core.publisher.Flux;
 
 /**
  * Decodes the states of a topic once for all subscribers of equal streams. The first subscriber that needs a state
- * decodes it on its own thread, so no subscriber waits for another, and nothing is decoded without demand.
+ * decodes it on its own thread, so nothing is decoded without demand. The others give their threads back meanwhile.
  */
 public final class SharedStates<K, V> {
 
@@ -48,8 +51,8 @@ public final class SharedStates<K, V> {
 
     /**
      * Keeps the newest decoded state, and derives each other one from it, so that an entry that has not changed keeps
-     * its objects. If two subscribers decode at the same time, the later one starts again from the result of the other.
-     * Safe for any thread.
+     * its objects. Subscribers take turns through {@link #tryAdvanceTo}. A read of a lazy map cannot wait, so it
+     * decodes beside them, and the later one starts again from the result of the other. Safe for any thread.
      */
     public static final class Decoder<K, V> {
 
@@ -59,17 +62,47 @@ public final class SharedStates<K, V> {
         /** Guarded by the {@link SharedStates}. */
         private int subscriberCount;
 
+        /** The retries of the subscribers that wait for the one that decodes; null if none does. Guarded by this. */
+        private @Nullable Set<Runnable> waiting;
+
         private Decoder(EntryCodec<K, V> codec) {
             this.codec = codec;
         }
 
         /** Emits each snapshot in decoded form, or a newer one that another subscriber has decoded. */
-        public Flux<Snapshot<K, V>> decodeLatest(Flux<EncodedSnapshot> snapshots) {
-            return snapshots
+        public Flux<Snapshot<K, V>> decodeLatest(SnapshotFeed feed) {
+            return feed.flux((snapshot, retry) -> tryAdvanceTo(snapshot, codec::decodeValueIfReadable, retry))
                     .map(snapshot -> advanceTo(snapshot, codec::decodeValueIfReadable))
                     .distinctUntilChanged(decoded -> decoded.snapshot().number())
                     .map(decoded ->
                             new Snapshot<>(decoded.rows(), decoded.snapshot().digest()));
+        }
+
+        /** Implements {@link Preparation}: afterwards this snapshot or a newer one is decoded. */
+        boolean tryAdvanceTo(EncodedSnapshot snapshot, Function<Entry, @Nullable V> values, Runnable retry) {
+            synchronized (this) {
+                Decoded<K, V> latest = newest.get();
+                if (latest != null && latest.snapshot().number() >= snapshot.number()) {
+                    return true;
+                }
+                if (waiting != null) {
+                    waiting.add(retry);
+                    return false;
+                }
+                waiting = new LinkedHashSet<>();
+            }
+            try {
+                advanceTo(snapshot, values);
+                return true;
+            } finally {
+                endTurn().forEach(Runnable::run);
+            }
+        }
+
+        private synchronized Set<Runnable> endTurn() {
+            Set<Runnable> retries = Objects.requireNonNull(waiting);
+            waiting = null;
+            return retries;
         }
 
         /** Returns the rows of exactly this snapshot. */

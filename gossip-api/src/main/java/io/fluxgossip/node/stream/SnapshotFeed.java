@@ -134,7 +134,11 @@ public final class SnapshotFeed {
 
     /** Emits the topic as it is when the subscriber has demand, if it has changed since the last element. */
     public Flux<EncodedSnapshot> flux() {
-        return subscribers.<EncodedSnapshot>flux(MomentSubscription::new);
+        return flux(Preparation.NONE);
+    }
+
+    Flux<EncodedSnapshot> flux(Preparation preparation) {
+        return subscribers.<EncodedSnapshot>flux(subscriber -> new MomentSubscription(subscriber, preparation));
     }
 
     /** Returns the number that a snapshot would have if it were taken at this instant. */
@@ -262,8 +266,15 @@ public final class SnapshotFeed {
         /** The number that the last snapshot must have at least, once the streams are completed. */
         private volatile long finalNumber;
 
-        MomentSubscription(CoreSubscriber<? super EncodedSnapshot> subscriber) {
+        private final Preparation preparation;
+        private final Runnable retry = this::wakeIfWaiting;
+
+        /** The next element while it is not prepared. Taking a newer one at each retry could go on for ever. */
+        private @Nullable EncodedSnapshot unprepared;
+
+        MomentSubscription(CoreSubscriber<? super EncodedSnapshot> subscriber, Preparation preparation) {
             super(subscriber, subscribers);
+            this.preparation = preparation;
         }
 
         @Override
@@ -275,11 +286,16 @@ public final class SnapshotFeed {
                 }
                 awaitingCount.incrementAndGet();
             }
-            EncodedSnapshot snapshot = latest;
+            EncodedSnapshot snapshot = unprepared == null ? latest : unprepared;
             if (snapshot == null || snapshot.number() < requiredNumber) {
                 requestSnapshot();
                 return null;
             }
+            if (!preparation.tryFor(snapshot, retry)) {
+                unprepared = snapshot;
+                return null;
+            }
+            unprepared = null;
             lastEmittedNumber = snapshot.number();
             awaitingCount.decrementAndGet();
             return snapshot;

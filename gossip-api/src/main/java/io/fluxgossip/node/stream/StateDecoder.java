@@ -23,8 +23,8 @@ public final class StateDecoder<K, V> {
 
     private final EntryCodec<K, V> codec;
 
-    /** Returns the value of an entry; null if it is unreadable. */
-    private final Function<Entry, @Nullable V> valueDecoder;
+    /** Returns the value of an entry, or an {@link EncodedValue}; null if it is unreadable. */
+    private final Function<Entry, ? extends @Nullable Object> valueDecoder;
 
     private @Nullable EncodedSnapshot previous;
     private Rows<K, V> rows = Rows.empty();
@@ -36,16 +36,17 @@ public final class StateDecoder<K, V> {
     private Rows<Bytes, K> decodedKeys = Rows.empty();
 
     /** The values of each ambiguous key, by the encoding of the key. The inner maps are never modified. */
-    private Rows<K, NavigableMap<Bytes, V>> valuesOfAmbiguousKeys = Rows.empty();
+    private Rows<K, NavigableMap<Bytes, Object>> valuesOfAmbiguousKeys = Rows.empty();
 
     /** The encoding of each key that is not ambiguous. */
     private Rows<K, Bytes> uniqueEncodings = Rows.empty();
 
-    public StateDecoder(EntryCodec<K, V> codec) {
-        this(codec, codec::decodeValueIfReadable);
+    /** Returns a decoder whose rows keep the bytes of the store instead of decoded values. */
+    public static <K, V> StateDecoder<K, V> ofView(EntryCodec<K, V> codec) {
+        return new StateDecoder<>(codec, new EncodedValue.Factory(codec)::hold);
     }
 
-    StateDecoder(EntryCodec<K, V> codec, Function<Entry, @Nullable V> values) {
+    StateDecoder(EntryCodec<K, V> codec, Function<Entry, ? extends @Nullable Object> values) {
         this.codec = codec;
         this.valueDecoder = values;
     }
@@ -69,20 +70,22 @@ public final class StateDecoder<K, V> {
 
     /** Updates the row of a key whose entry has changed, or has been removed if the entry is null. */
     private void update(Bytes encodedKey, @Nullable Entry before, @Nullable Entry entry) {
-        boolean isValueUnchanged = before != null && entry != null && Objects.equals(before.value(), entry.value());
-        if (isValueUnchanged) {
+        K text = codec.decodeKeyIfUnambiguous(encodedKey);
+        if (before != null && entry != null && Objects.equals(before.value(), entry.value())) {
+            if (rows.heldFor(text == null ? decodedKeys.get(encodedKey) : text) instanceof EncodedValue unchanged) {
+                unchanged.shareBytesOf(entry);
+            }
             return;
         }
-        K text = codec.decodeKeyIfUnambiguous(encodedKey);
         if (text != null) {
-            rows = rows.with(text, entry == null ? null : valueDecoder.apply(entry));
+            rows = rows.withHeld(text, entry == null ? null : valueDecoder.apply(entry));
             return;
         }
         K known = decodedKeys.get(encodedKey);
         K key = known != null || entry == null ? known : codec.decodeKeyIfReadable(encodedKey);
         if (key != null) {
             decodedKeys = decodedKeys.with(encodedKey, entry == null ? null : key);
-            rows = rows.with(
+            rows = rows.withHeld(
                     key, recordAndSelectValue(key, encodedKey, entry == null ? null : valueDecoder.apply(entry)));
         }
     }
@@ -91,17 +94,17 @@ public final class StateDecoder<K, V> {
      * Records the value for one encoding of a key, and returns the value for the key's row. Null stands for no value,
      * in the parameter and in the result.
      */
-    private @Nullable V recordAndSelectValue(K key, Bytes encodedKey, @Nullable V value) {
+    private @Nullable Object recordAndSelectValue(K key, Bytes encodedKey, @Nullable Object value) {
         Bytes knownEncoding = uniqueEncodings.get(key);
-        NavigableMap<Bytes, V> knownValues = valuesOfAmbiguousKeys.get(key);
+        NavigableMap<Bytes, Object> knownValues = valuesOfAmbiguousKeys.get(key);
         if (knownValues == null && (knownEncoding == null || knownEncoding.equals(encodedKey))) {
             uniqueEncodings = uniqueEncodings.with(key, value == null ? null : encodedKey);
             return value;
         }
 
-        NavigableMap<Bytes, V> values = knownValues == null ? new TreeMap<>() : new TreeMap<>(knownValues);
+        NavigableMap<Bytes, Object> values = knownValues == null ? new TreeMap<>() : new TreeMap<>(knownValues);
         if (knownEncoding != null) {
-            values.put(knownEncoding, Objects.requireNonNull(rows.get(key)));
+            values.put(knownEncoding, Objects.requireNonNull(rows.heldFor(key)));
             uniqueEncodings = uniqueEncodings.with(key, null);
         }
         values.compute(encodedKey, (_, before) -> value);

@@ -10,6 +10,7 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.EncodedSnapshot;
+import io.fluxgossip.node.stream.Preparation;
 import io.fluxgossip.node.stream.SnapshotFeed;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.InquiryDirection;
@@ -81,12 +82,12 @@ final class ConvergedStates {
 
     /** Emits confirmed states with increasing numbers. Consecutive states may have equal entries. */
     Flux<EncodedSnapshot> flux(Ack ack) {
-        return flux(ack, () -> {});
+        return flux(ack, Preparation.NONE);
     }
 
-    /** @param onContinued runs whenever the subscriber has received an element and has demand for another one */
-    Flux<EncodedSnapshot> flux(Ack ack, Runnable onContinued) {
-        return Flux.using(() -> acquireFeed(ack), feed -> feed.flux(onContinued), this::releaseFeed);
+    /** @param preparation applies to each state but the first, and to that when the subscriber demands another one */
+    Flux<EncodedSnapshot> flux(Ack ack, Preparation preparation) {
+        return Flux.using(() -> acquireFeed(ack), feed -> feed.flux(preparation), this::releaseFeed);
     }
 
     private Feed acquireFeed(Ack ack) {
@@ -215,7 +216,7 @@ final class ConvergedStates {
             lag.onConfirmationRequested();
         }
 
-        Flux<EncodedSnapshot> flux(Runnable onContinued) {
+        Flux<EncodedSnapshot> flux(Preparation preparation) {
             if (isCompleted) {
                 subscribers.completeStreams();
             }
@@ -226,7 +227,7 @@ final class ConvergedStates {
                             .onErrorResume(this::fail)
                             .subscribe(),
                     firstStateRequest -> subscribers.flux(
-                            subscriber -> first.awaitedBy(new StateSubscription(subscriber, first.state, onContinued))),
+                            subscriber -> first.awaitedBy(new StateSubscription(subscriber, first.state, preparation))),
                     Disposable::dispose);
         }
 
@@ -341,16 +342,20 @@ final class ConvergedStates {
             /** Contains the subscriber's own first state from its confirmation until the first element is emitted. */
             private final AtomicReference<@Nullable EncodedSnapshot> first;
 
-            private final Runnable onContinued;
+            private final Preparation preparation;
+            private final Runnable retry = this::wakeIfWaiting;
             private @Nullable EncodedSnapshot lastEmitted;
+
+            /** The next element while it is not prepared. */
+            private @Nullable EncodedSnapshot unprepared;
 
             StateSubscription(
                     CoreSubscriber<? super EncodedSnapshot> subscriber,
                     AtomicReference<@Nullable EncodedSnapshot> first,
-                    Runnable onContinued) {
+                    Preparation preparation) {
                 super(subscriber, subscribers);
                 this.first = first;
-                this.onContinued = onContinued;
+                this.preparation = preparation;
             }
 
             @Override
@@ -359,36 +364,42 @@ final class ConvergedStates {
                 if (cause != null) {
                     throw Exceptions.propagate(cause);
                 }
-                boolean isFirstElement = lastEmitted == null;
-                if (!isFirstElement) {
-                    onContinued.run();
+                EncodedSnapshot element = lastEmitted == null ? firstElement() : laterElement(lastEmitted);
+                if (element != null) {
+                    lastEmitted = element;
                 }
-                EncodedSnapshot own = isFirstElement ? first.getAndSet(null) : lastEmitted;
-                if (own == null) {
-                    Throwable closed = closedError;
-                    if (closed != null) {
-                        throw Exceptions.propagate(closed);
-                    }
-                    return null;
+                return element;
+            }
+
+            private @Nullable EncodedSnapshot firstElement() {
+                EncodedSnapshot own = first.getAndSet(null);
+                Throwable closed = closedError;
+                if (own == null && closed != null) {
+                    throw Exceptions.propagate(closed);
                 }
                 Published shared = lastConfirmed;
-                if (shared != null && shared.state().number() > own.number()) {
-                    lastEmitted = shared.state();
-                    return lastEmitted;
+                return own != null && shared != null && shared.state().number() > own.number() ? shared.state() : own;
+            }
+
+            private @Nullable EncodedSnapshot laterElement(EncodedSnapshot last) {
+                Published shared = lastConfirmed;
+                if (unprepared == null && shared != null && shared.state().number() > last.number()) {
+                    unprepared = shared.state();
                 }
-                if (isFirstElement) {
-                    lastEmitted = own;
-                    return own;
+                EncodedSnapshot element = unprepared;
+                if (!preparation.tryFor(element == null ? last : element, retry)) {
+                    return null;
                 }
-                if (shared != null) {
+                unprepared = null;
+                if (element == null && shared != null) {
                     shared.consumed().complete();
                 }
-                return null;
+                return element;
             }
 
             @Override
             protected boolean hasReachedEnd(@Nullable EncodedSnapshot element) {
-                return lastEmitted != null;
+                return lastEmitted != null && unprepared == null;
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.fluxgossip.node.view;
 
+import io.fluxgossip.node.stream.Row;
 import io.fluxgossip.node.stream.Rows;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * The view operator behind {@code groupBy}, {@code countBy}, {@code aggregate} and indexes: it folds the rows of each
@@ -33,12 +35,17 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
     private final Fold<K, V, A> subtract;
     private final Map<G, Group> groups = new HashMap<>();
     private final Map<K, List<Group>> groupsOfRow = new HashMap<>();
+
+    /** The values of which an aggregate may hold a part, so that it can be subtracted only as the same object. */
+    private final Map<K, V> addedValues = new HashMap<>();
+
+    private final Predicate<A> mayHoldValues;
     private Rows<G, A> result = Rows.empty();
 
     /** Returns the aggregate of a group after a row has been added to it, or subtracted from it. */
     @FunctionalInterface
     interface Fold<K, V, A> {
-        A apply(A aggregate, K key, V value);
+        A apply(A aggregate, Row<K, V> row);
     }
 
     private final class Group {
@@ -46,19 +53,25 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
         private A aggregate = zero;
         private int rowCount;
 
+        /** The list of groups that all rows share which are only in this one. */
+        private final List<Group> alone = List.of(this);
+
         Group(G key) {
             this.key = key;
         }
 
-        void add(K rowKey, V value) {
+        void add(Row<K, V> row) {
             rowCount++;
-            aggregate = Objects.requireNonNull(add.apply(aggregate, rowKey, value), "add returned null");
+            aggregate = Objects.requireNonNull(add.apply(aggregate, row), "add returned null");
+            if (mayHoldValues.test(aggregate)) {
+                addedValues.put(row.key(), row.value());
+            }
         }
 
-        void subtract(K rowKey, V value) {
+        void subtract(Row<K, V> row) {
             aggregate = --rowCount == 0
                     ? zero
-                    : Objects.requireNonNull(subtract.apply(aggregate, rowKey, value), "subtract returned null");
+                    : Objects.requireNonNull(subtract.apply(aggregate, row), "subtract returned null");
         }
     }
 
@@ -67,7 +80,9 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
             BiFunction<K, V, Collection<? extends G>> classifier,
             A zero,
             Fold<K, V, A> add,
-            Fold<K, V, A> subtract) {
+            Fold<K, V, A> subtract,
+            Predicate<A> mayHoldValues) {
+        this.mayHoldValues = mayHoldValues;
         this.input = input;
         this.classifier = classifier;
         this.zero = zero;
@@ -81,17 +96,18 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
         input.advance(inputs, (key, before, after) -> {
             List<Group> oldGroups = groupsOfRow.remove(key);
             if (oldGroups != null && before != null) {
-                oldGroups.forEach(group -> group.subtract(key, before));
+                oldGroups.forEach(group -> group.subtract(before));
                 changedGroups.addAll(oldGroups);
+                addedValues.remove(key);
             }
             if (after != null) {
                 List<Group> newGroups = new ArrayList<>(1);
-                for (G groupKey : classifier.apply(key, after)) {
+                for (G groupKey : classifier.apply(key, after.peek())) {
                     Group group = groups.computeIfAbsent(groupKey, Group::new);
-                    group.add(key, after);
+                    group.add(after);
                     newGroups.add(group);
                 }
-                groupsOfRow.put(key, List.copyOf(newGroups));
+                groupsOfRow.put(key, newGroups.size() == 1 ? newGroups.getFirst().alone : List.copyOf(newGroups));
                 changedGroups.addAll(newGroups);
             }
         });

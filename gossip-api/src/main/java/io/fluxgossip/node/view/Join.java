@@ -55,7 +55,7 @@ final class Join<K, V, J, W, R> implements Query.Operator<Rows<K, R>> {
                 leftKeysByRightKey.keySet(),
                 key -> affectedKeys.addAll(leftKeysByRightKey.getOrDefault(key, Set.of())));
         left.advance(inputs, (key, before, after) -> {
-            updateIndex(key, after == null ? null : foreignKey.apply(key, after));
+            updateIndex(key, after == null ? null : foreignKey.apply(key, after.value()));
             affectedKeys.add(key);
         });
 

@@ -4,6 +4,7 @@ import io.fluxgossip.LiveMap;
 import io.fluxgossip.model.ViewException;
 import io.fluxgossip.node.stream.Rows;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +72,13 @@ final class LocalLiveMap<K, V> implements LiveMap<K, V> {
 
     private void update(Rows<K, V> newest) {
         Rows<K, V> earlier = rows;
+        // The values are decoded before the rows are published, and stay so while the table has them.
+        Map<K, @Nullable V> changed = new HashMap<>();
+        newest.forEachReplacedSince(earlier, (key, _, row) -> changed.put(key, row == null ? null : row.value()));
         isTableCurrent = false;
         rows = newest;
         failure = null;
-        newest.forEachChangeSince(earlier, (key, before, after) -> table.compute(key, (same, old) -> after));
+        changed.forEach((key, value) -> table.compute(key, (_, _) -> value));
         isTableCurrent = true;
     }
 

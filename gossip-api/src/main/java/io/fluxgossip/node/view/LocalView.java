@@ -24,7 +24,9 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -38,6 +40,20 @@ public final class LocalView<K, V> implements View<K, V> {
     /** The only group of {@link #top}. */
     private static final String ALL_ROWS = "all";
 
+    /** Whether a class is a number or a record of numbers, and so cannot hold a part of a value. */
+    private static final ClassValue<Boolean> IS_NUMERIC = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return isNumber(type)
+                    || (type.isRecord()
+                            && Stream.of(type.getRecordComponents()).allMatch(part -> isNumber(part.getType())));
+        }
+
+        private static boolean isNumber(Class<?> type) {
+            return type.isPrimitive() || Number.class.isAssignableFrom(type);
+        }
+    };
+
     private final ViewEngine engine;
     private final Query<Rows<K, V>> query;
 
@@ -47,7 +63,7 @@ public final class LocalView<K, V> implements View<K, V> {
     /** Returns the source for a single key, if that can be read without computing all rows. */
     private final Function<K, Optional<Query<Optional<V>>>> keySources;
 
-    /** Creates a view whose keys are groups, which no topic has encoded. */
+    /** Creates a view whose keys no topic has encoded, such as groups. */
     private LocalView(ViewEngine engine, Query<Rows<K, V>> rows) {
         this(engine, rows, LocalView::encodeGroup);
     }
@@ -77,6 +93,11 @@ public final class LocalView<K, V> implements View<K, V> {
         return new LocalView<>(engine, new Query.Source<>(identity, states, minFirstNumber), keyEncoder);
     }
 
+    /** Returns the view of a stream of the application. */
+    public static <K, V> View<K, V> of(ViewEngine engine, StreamSources sources, Publisher<Diff<K, V>> diffs) {
+        return new LocalView<>(engine, sources.sourceOf(diffs));
+    }
+
     /**
      * Returns this view with a cheaper way to read single keys. Views that operators derive from it do not have that.
      */
@@ -91,7 +112,7 @@ public final class LocalView<K, V> implements View<K, V> {
         if (view instanceof LocalView<K, V> local) {
             return local;
         }
-        throw new IllegalArgumentException("only views of topics can be combined, was " + view);
+        throw new IllegalArgumentException("only views of this library can be combined, was " + view);
     }
 
     public Bytes encodeKey(K key) {
@@ -154,7 +175,7 @@ public final class LocalView<K, V> implements View<K, V> {
         return deriveView(
                 "countBy",
                 input -> new Grouping<K, V, G, Long>(
-                        input, classifier, 0L, (count, key, value) -> count + 1, (count, key, value) -> count - 1));
+                        input, classifier, 0L, (count, _) -> count + 1, (count, _) -> count - 1, _ -> false));
     }
 
     @Override
@@ -197,7 +218,12 @@ public final class LocalView<K, V> implements View<K, V> {
         return deriveQuery(
                 name,
                 input -> new Grouping<K, V, G, Rows<K, V>>(
-                        input, classifier, Rows.empty(), Rows::with, (members, key, value) -> members.with(key, null)));
+                        input,
+                        classifier,
+                        Rows.empty(),
+                        (members, row) -> members.withRow(row.key(), row),
+                        (members, row) -> members.with(row.key(), null),
+                        _ -> false));
     }
 
     private <G> BiFunction<K, V, Collection<? extends G>> atMostOne(
@@ -225,8 +251,9 @@ public final class LocalView<K, V> implements View<K, V> {
                         input,
                         classifier,
                         zero,
-                        (sum, key, value) -> add.apply(sum, value),
-                        (sum, key, value) -> subtract.apply(sum, value)));
+                        (sum, row) -> add.apply(sum, row.value()),
+                        (sum, row) -> subtract.apply(sum, row.value()),
+                        sum -> !IS_NUMERIC.get(sum.getClass())));
     }
 
     private <G, R> View<G, R> deriveView(String name, Function<RowChanges<K, V>, Query.Operator<Rows<G, R>>> operator) {

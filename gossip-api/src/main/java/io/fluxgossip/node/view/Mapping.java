@@ -1,5 +1,6 @@
 package io.fluxgossip.node.view;
 
+import io.fluxgossip.node.stream.Row;
 import io.fluxgossip.node.stream.Rows;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,15 @@ final class Mapping<K, V, R> implements Query.Operator<Rows<K, R>> {
 
     @Override
     public Rows<K, R> update(Query.Inputs inputs) {
-        input.advance(
-                inputs,
-                (key, before, after) ->
-                        result = result.withIfChanged(key, after == null ? null : mapper.apply(key, after)));
+        input.advance(inputs, (key, _, row) -> result = row == null ? result.with(key, null) : withMapped(row));
         return result;
+    }
+
+    /** A value that the mapper returns as it is may stay encoded. */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the same object has the same type
+    private Rows<K, R> withMapped(Row<K, V> row) {
+        V value = row.peek();
+        R mapped = mapper.apply(row.key(), value);
+        return mapped == value ? result.withRow(row.key(), (Row<K, R>) row) : result.withIfChanged(row.key(), mapped);
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxgossip.node.view;
 
+import io.fluxgossip.node.stream.Row;
 import io.fluxgossip.node.stream.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,8 @@ final class Overlay<K, V> implements Query.Operator<Rows<K, V>> {
         lower.advance(inputs, (key, before, after) -> changedKeys.add(key));
         upper.advance(inputs, (key, before, after) -> changedKeys.add(key));
         for (K key : changedKeys) {
-            V overriding = upper.get(key);
-            result = result.withIfChanged(key, overriding == null ? lower.get(key) : overriding);
+            Row<K, V> overriding = upper.rowOf(key);
+            result = result.withRow(key, overriding == null ? lower.rowOf(key) : overriding);
         }
         return result;
     }

@@ -2,7 +2,11 @@ package io.fluxgossip.node.view;
 
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.stream.ConflatedSubscription;
+import io.fluxgossip.node.stream.Rows;
 import io.fluxgossip.node.stream.Subscribers;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -14,9 +18,17 @@ import reactor.core.publisher.Flux;
  * the last emitted one, so a slow subscriber skips intermediate results and never delays the engine. It can also
  * enforce a pause between two elements.
  *
+ * <p>The emitted rows become a copy of their own as the view changes. So they are given up if the subscriber has
+ * <i>stalled</i>, and its next element is a first one again.
+ *
  * @param <T> the type of a result
  */
 final class ResultEmitter<T> {
+
+    /** Time for which a subscriber may leave a newer result untaken before it counts as stalled. */
+    private static final long STALL_MILLIS = 60_000;
+
+    private static final long NOT_DUE = -1;
 
     private final Loop loop;
 
@@ -25,6 +37,15 @@ final class ResultEmitter<T> {
 
     /** Null until the first result is offered. */
     private volatile @Nullable T newest;
+
+    /** The result that was emitted last; null before the first, and after a stall. */
+    private final AtomicReference<@Nullable T> emitted = new AtomicReference<>();
+
+    /** The time since which the subscriber could have taken a result, or {@link #NOT_DUE}. */
+    private volatile long dueMillis = NOT_DUE;
+
+    private final AtomicBoolean isStallTimerSet = new AtomicBoolean();
+    private final Disposable.Swap stallTimer = Disposables.swap();
 
     private volatile @Nullable Throwable failure;
     private volatile boolean hasEnded;
@@ -55,7 +76,6 @@ final class ResultEmitter<T> {
     @SuppressWarnings("ReferenceEquality") // an unchanged result is the same object
     <E> Flux<E> flux(ElementFactory<T, E> elementFactory, long pauseMillis) {
         return subscribers.<E>flux(actual -> new ConflatedSubscription<E>(actual, subscribers) {
-            private @Nullable T emitted;
 
             @Override
             public @Nullable E next() {
@@ -64,11 +84,11 @@ final class ResultEmitter<T> {
                     throw Exceptions.propagate(cause);
                 }
                 T result = newest;
-                if (result == null || result == emitted || isHeldBack()) {
+                if (result == null || result == emitted.get() || isHeldBack()) {
                     return null;
                 }
-                E element = elementFactory.between(emitted, result);
-                emitted = result;
+                dueMillis = NOT_DUE;
+                E element = elementFactory.between(emitted.getAndSet(result), result);
                 if (element != null && pauseMillis > 0) {
                     pause(pauseMillis);
                 }
@@ -78,6 +98,7 @@ final class ResultEmitter<T> {
             @Override
             protected void release() {
                 pauseTimer.dispose();
+                stallTimer.dispose();
             }
         });
     }
@@ -92,7 +113,7 @@ final class ResultEmitter<T> {
         pauseTimer.replace(loop.schedule(
                 () -> {
                     isPaused = false;
-                    subscribers.notifyChanged();
+                    onDue();
                 },
                 millis));
     }
@@ -101,7 +122,42 @@ final class ResultEmitter<T> {
     void offer(T result) {
         newest = result;
         if (!isPaused) {
-            subscribers.notifyChanged();
+            onDue();
+        }
+    }
+
+    /** Wakes the subscriber, and watches whether it takes the newest result. */
+    private void onDue() {
+        if (dueMillis == NOT_DUE && isBehindWithRows()) {
+            dueMillis = loop.now();
+            checkForStallIn(STALL_MILLIS);
+        }
+        subscribers.notifyChanged();
+    }
+
+    /** Other results are small. They are kept, so that no element repeats the one before it. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged result is the same object
+    private boolean isBehindWithRows() {
+        Object last = emitted.get();
+        return last != newest && (last instanceof Optional<?> row ? row.orElse(null) : last) instanceof Rows;
+    }
+
+    private void checkForStallIn(long millis) {
+        if (!isStallTimerSet.get() && isStallTimerSet.compareAndSet(false, true)) {
+            stallTimer.replace(loop.schedule(this::checkForStall, millis));
+        }
+    }
+
+    private void checkForStall() {
+        isStallTimerSet.set(false);
+        T last = emitted.get();
+        long sinceMillis = dueMillis;
+        if (sinceMillis == NOT_DUE || isPaused || !isBehindWithRows()) {
+            dueMillis = NOT_DUE;
+        } else if (loop.now() - sinceMillis >= STALL_MILLIS) {
+            emitted.compareAndSet(last, null);
+        } else {
+            checkForStallIn(sinceMillis + STALL_MILLIS - loop.now());
         }
     }
 

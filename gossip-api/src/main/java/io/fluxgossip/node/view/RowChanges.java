@@ -1,10 +1,9 @@
 package io.fluxgossip.node.view;
 
 import io.fluxgossip.View;
-import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.model.ViewException;
+import io.fluxgossip.node.stream.Row;
 import io.fluxgossip.node.stream.Rows;
-import io.fluxgossip.protocol.table.HashTrie;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +27,11 @@ final class RowChanges<K, V> {
         this.inputIndex = inputIndex;
     }
 
-    /** Moves on to the input's present result, and reports each row that differs from the previous result. */
-    void advance(Query.Inputs inputs, HashTrie.ChangeConsumer<K, V> onChange) {
+    /** Moves on to the input's present result, and reports each row that it has replaced, added or removed. */
+    void advance(Query.Inputs inputs, Rows.RowConsumer<K, V> onChange) {
         Rows<K, V> earlier = rows;
         rows = inputs.rowsAt(inputIndex);
-        rows.forEachChangeSince(
+        rows.forEachReplacedSince(
                 earlier, (key, before, after) -> runForRow(key, () -> onChange.accept(key, before, after)));
     }
 
@@ -52,11 +51,7 @@ final class RowChanges<K, V> {
             });
         } else if (newest != earlier) {
             rows = newest;
-            keys.forEach(key -> runForRow(key, () -> {
-                if (!SameContent.test(earlier.get(key), newest.get(key))) {
-                    onChange.accept(key);
-                }
-            }));
+            keys.stream().filter(key -> newest.isReplacedSince(earlier, key)).forEach(onChange);
         }
     }
 
@@ -69,6 +64,12 @@ final class RowChanges<K, V> {
         } catch (Throwable fault) {
             throw new ViewException(operatorName, key, fault);
         }
+    }
+
+    /** Returns the row of a key as of the last {@link #advance}; null if it has none. */
+    @Nullable
+    Row<K, V> rowOf(K key) {
+        return rows.rowOf(key);
     }
 
     /** Returns the value of a key as of the last {@link #advance}; null if it has none. */

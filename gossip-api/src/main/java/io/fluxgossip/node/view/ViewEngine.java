@@ -145,12 +145,19 @@ public final class ViewEngine {
         return loop.timers();
     }
 
-    /** Emits the results of a query; see {@link ResultEmitter#flux} for the parameters. */
+    /**
+     * Emits the results of a query; see {@link ResultEmitter#flux} for the parameters. A stream that feeds a lasting
+     * view has to last as well, so the successor computes it.
+     */
     <T, E> Flux<E> flux(Query<T> query, ResultEmitter.ElementFactory<T, E> elementFactory, long pauseMillis) {
-        return Flux.using(
-                () -> attach(query),
-                subscriber -> subscriber.emitter.flux(elementFactory, pauseMillis),
-                subscriber -> submit(subscriber::detach));
+        return Flux.deferContextual(context -> {
+            ViewEngine next = successor;
+            ViewEngine engine = next != null && ConflatedSubscription.isLasting(context) ? next : this;
+            return Flux.using(
+                    () -> engine.attach(query),
+                    subscriber -> subscriber.emitter.flux(elementFactory, pauseMillis),
+                    subscriber -> engine.submit(subscriber::detach));
+        });
     }
 
     private <T> ViewSubscriber<T> attach(Query<T> query) {
@@ -426,7 +433,7 @@ public final class ViewEngine {
 
         @SuppressWarnings("unchecked") // both are results of this stage
         private <K, V> void selectChanged(Rows<?, ?> before, Rows<K, V> after) {
-            after.forEachChangeSince((Rows<K, V>) before, (key, old, value) -> due.addAll(selections.get(key)));
+            after.forEachReplacedSince((Rows<K, V>) before, (key, old, value) -> due.addAll(selections.get(key)));
         }
 
         /** Ends the stage and all that depend on it. A later subscriber starts afresh. */

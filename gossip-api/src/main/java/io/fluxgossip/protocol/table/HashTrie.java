@@ -1,7 +1,6 @@
 package io.fluxgossip.protocol.table;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,12 +12,11 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable map that shares unchanged subtrees with the map from which it was derived (Bagwell, <i>Ideal Hash
- * Trees</i>, 2001). Change streams, views and merging topics use it to keep many versions of a large map, and to find
+ * Trees</i>, 2001). Change streams and merging topics use it to keep many versions of a large map, and to find
  * the keys in which two versions differ without visiting the others.
  *
  * <p>The hash of a key is read as a sequence of 4-bit <i>digits</i>, highest first. A subtree with up to {@value
@@ -125,15 +123,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
         }
     }
 
-    /**
-     * Returns the keys in the first part of the hash order. The result shares its subtrees with this map.
-     *
-     * @param share the part of all hashes, at least 0 and less than 1
-     */
-    public HashTrie<K, V> head(double share) {
-        return new HashTrie<>(root.below((int) (long) (share * (1L << Integer.SIZE)), 0));
-    }
-
     /** Returns the keys in hash order. The iterator copies nothing, so the first keys of a large map are cheap. */
     public Iterator<K> keys() {
         return new Iterator<>() {
@@ -165,25 +154,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
                 return leaves.next().key;
             }
         };
-    }
-
-    /** Returns the values in the hash order of their keys. */
-    public Stream<V> values() {
-        List<Bucket<K, V>> buckets = new ArrayList<>();
-        addBuckets(root, buckets);
-        return buckets.stream()
-                .flatMap(bucket -> Arrays.stream(bucket.leaves))
-                .map(leaf -> Objects.requireNonNull(leaf.value));
-    }
-
-    private static <K extends Comparable<K>, V> void addBuckets(Node<K, V> node, List<Bucket<K, V>> buckets) {
-        if (node instanceof Branch<K, V> branch) {
-            for (Node<K, V> child : branch.children) {
-                addBuckets(child, buckets);
-            }
-        } else {
-            buckets.add((Bucket<K, V>) node);
-        }
     }
 
     /** Calls the action with each key and its value, in hash order. */
@@ -329,9 +299,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
         /** Applies the leaves in a range of a sorted array, each like {@link #with}. */
         abstract Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth);
 
-        /** Returns this subtree without the keys whose hash is the given one or higher. */
-        abstract Node<K, V> below(int hash, int depth);
-
         /** Returns the subtree of the keys that have this digit at this depth. A bucket creates it on demand. */
         abstract Node<K, V> child(int digit, int depth);
 
@@ -444,15 +411,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
             Leaf<K, V>[] fewer = Arrays.copyOf(leaves, leaves.length - 1);
             System.arraycopy(leaves, index + 1, fewer, index, fewer.length - index);
             return fewer;
-        }
-
-        @Override
-        Node<K, V> below(int hash, int depth) {
-            int kept = 0;
-            while (kept < leaves.length && Integer.compareUnsigned(leaves[kept].hash, hash) < 0) {
-                kept++;
-            }
-            return of(Arrays.copyOf(leaves, kept), depth, this);
         }
 
         void forEachChange(Bucket<K, V> other, ChangeConsumer<K, V> action) {
@@ -602,15 +560,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
                 next = child.copyTo(leaves, next);
             }
             return leaves;
-        }
-
-        @Override
-        Node<K, V> below(int hash, int depth) {
-            int last = Leaf.digit(hash, depth);
-            Node<K, V>[] kept = children.clone();
-            kept[last] = children[last].below(hash, depth + 1);
-            Arrays.fill(kept, last + 1, WIDTH, Bucket.empty());
-            return withChildren(kept, Arrays.stream(kept).mapToInt(Node::size).sum(), depth, this);
         }
 
         @Override

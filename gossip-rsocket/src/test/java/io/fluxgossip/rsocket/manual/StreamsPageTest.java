@@ -1,26 +1,29 @@
 package io.fluxgossip.rsocket.manual;
 
+import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
+import io.fluxgossip.Diff;
+import io.fluxgossip.LiveMap;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
-import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /** Runs the copies of docs/streams.md. {@link DocsTest} checks that the page shows this code. */
 class StreamsPageTest extends PageExamples {
@@ -102,25 +105,79 @@ class StreamsPageTest extends PageExamples {
     }
 
     @Test
-    void lateClientGetsTheLastConfirmedStateAndABlockedOneHoldsUpNoOther() {
-        Flux<Map<String, String>> shared =
-                flags.convergedView(Ack.holders()).states().replay(1).refCount();
-        Flux<Map<String, String>> forOneClient =
-                shared.onBackpressureLatest().publishOn(Schedulers.boundedElastic(), 1);
-        CompletableFuture<Boolean> released = new CompletableFuture<Boolean>().orTimeout(1, TimeUnit.MINUTES);
-        forOneClient.subscribe(state -> released.join());
-        for (int number = 1; number <= 5; number++) {
-            flags.put("sale", "v" + number).block();
-            pass(ofSeconds(1));
-        }
-        flags.put("sale", "unconfirmed").block();
-        List<Map<String, String>> states = new CopyOnWriteArrayList<>();
+    void polledTableIsJoinedWithATopic() {
+        Map<String, Long> database = new HashMap<>(Map.of("on", 1L));
+        Flux<Map<String, Long>> polls =
+                Flux.interval(ZERO, ofSeconds(1), cluster.scheduler()).map(_ -> database);
+        View<String, Long> rates = node.viewOfMaps(polls);
+        flags.put("sale", "on").block();
+        List<Map<String, Long>> joined = elementsOf(
+                flags.view().join(rates, (_, value) -> value, (_, rate) -> rate).states());
 
-        forOneClient.subscribe(states::add);
+        database.put("on", 2L);
+        pass(ofSeconds(3));
+
+        assertThat(joined).containsExactly(Map.of("sale", 1L), Map.of("sale", 2L));
+    }
+
+    @Test
+    void slowedInputChangesOnceASecond() {
+        Topic<String, String> positions = flags;
+        View<String, String> slowly = node.view(positions.view().diffs(ofSeconds(1)));
+        List<Map<String, String>> states = elementsOf(slowly.states());
+
+        for (int number = 1; number <= 30; number++) {
+            positions.put("van", "at " + number).block();
+            pass(ofMillis(100));
+        }
         pass(ofSeconds(1));
 
-        Await.until("two states", () -> states.size() == 2);
-        assertThat(states).map(state -> state.get("sale")).containsExactly("v5", "unconfirmed");
-        assertThat(released.complete(true)).isTrue();
+        assertThat(states).hasSizeBetween(4, 5).endsWith(Map.of("van", "at 30"));
+    }
+
+    @Test
+    void newClientGetsTheLastConfirmedStateAtOnceAfterACrash() {
+        View<String, String> confirmed =
+                node.view(flags.convergedView(Ack.holders()).diffs(ZERO));
+        flags.put("sale", "on").block();
+        LiveMap<String, String> kept = requireNonNull(cluster.await(confirmed.keep()));
+        cluster.crash("n3");
+        flags.put("sale", "unconfirmed").block();
+
+        assertThat(elementsOf(flags.convergedView(Ack.holders()).states())).isEmpty();
+        assertThat(elementsOf(confirmed.states())).containsExactly(Map.of("sale", "on"));
+        kept.dispose();
+    }
+
+    @Test
+    void filterFollowsAClock() {
+        record Order(long due) {}
+        Topic<String, Order> orders = node.topic(TopicSpec.of("orders", Codec.utf8(), Codec.json(Order.class)));
+        orders.put("o-1", new Order(3)).block();
+        Flux<Long> ticks = Flux.interval(ZERO, ofSeconds(1), cluster.scheduler());
+        View<String, Order> late = node.view(ticks.switchMap(
+                now -> orders.view().filter((id, order) -> order.due() < now).diffs(ZERO)));
+        List<Set<String>> ids = elementsOf(late.states().map(Map::keySet));
+
+        pass(ofSeconds(9));
+
+        assertThat(ids).containsExactly(Set.of(), Set.of("o-1"));
+    }
+
+    @Test
+    void rankedRowsAreSentAsDiffs() {
+        Topic<String, Long> scores = node.topic(TopicSpec.of("scores", Codec.utf8(), Codec.json(Long.class)));
+        scores.putAll(Flux.range(0, 30).map(score -> Map.entry("p" + score, (long) score)))
+                .block();
+        Comparator<Map.Entry<String, Long>> highestFirst = Map.Entry.comparingByValue(Comparator.reverseOrder());
+        View<String, Long> leaders = node.viewOfMaps(scores.view()
+                .top(20, highestFirst)
+                .map(rows -> rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+        List<Diff<String, Long>> diffs = elementsOf(leaders.diffs(ZERO));
+
+        scores.put("p0", 99L).block();
+        pass(ofSeconds(1));
+
+        assertThat(diffs).hasSize(2).last().isEqualTo(new Diff<>(false, Map.of("p0", 99L), Set.of("p10")));
     }
 }
