@@ -1,9 +1,13 @@
 package io.fluxgossip.shop;
 
 import io.fluxgossip.Diff;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
+import io.fluxgossip.View;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.springframework.http.MediaType;
 import org.springframework.messaging.handler.annotation.MessageMapping;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -21,8 +25,14 @@ class RatingsController {
 
     private final Topic<String, Integer> ratings;
 
-    RatingsController(Topic<String, Integer> ratings) {
+    /** The ten articles with the most stars. All clients share one ranking. */
+    private final View<String, Integer> best;
+
+    RatingsController(GossipNode node, Topic<String, Integer> ratings) {
         this.ratings = ratings;
+        this.best = node.viewOfMaps(ratings.view()
+                .top(10, Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(rows -> rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
     }
 
     /** The first element resets the table, so a client may reconnect to any instance. */
@@ -30,6 +40,12 @@ class RatingsController {
     @MessageMapping("ratings")
     Flux<Diff<String, Integer>> table() {
         return ratings.view().diffs(Duration.ofMillis(100));
+    }
+
+    /** Sends only the rows that enter, change in or leave the ranking. The client sorts them. */
+    @GetMapping(path = "/ratings/best", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
+    Flux<Diff<String, Integer>> best() {
+        return best.diffs(Duration.ofMillis(100));
     }
 
     /** Takes a JSON object with the stars of some articles. */
