@@ -434,10 +434,12 @@ public final class Main {
         for (ViewCosts.Pipeline pipeline : ViewCosts.Pipeline.values()) {
             progress.accept("views: " + pipeline);
 
-            costs.add(ViewCosts.measure(pipeline, 1_000_000, 1));
+            for (ViewCosts.Encoding encoding : ViewCosts.Encoding.values()) {
+                costs.add(ViewCosts.measure(pipeline, encoding, 1_000, 1));
+                costs.add(ViewCosts.measure(pipeline, encoding, 1_000_000, 1));
+            }
         }
-        costs.add(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1));
-        costs.add(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1_000));
+        costs.add(ViewCosts.measure(ViewCosts.Pipeline.FILTER, ViewCosts.Encoding.TRIVIAL, 1_000, 1_000));
         progress.accept("views: rates");
         out.write(ViewTables.of(costs, FilterRates.measure(100_000))
                 + ViewTables.reads(LiveMapReads.measure(100_000))

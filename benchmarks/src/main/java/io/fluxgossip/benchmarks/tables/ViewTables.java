@@ -27,15 +27,20 @@ public final class ViewTables {
     }
 
     public static String of(List<ViewCosts.Row> costs, List<FilterRates.Row> rates) {
-        StringBuilder text = new StringBuilder(
-                "| Pipeline | Keys | Subscribers | Allocated | Heap per row |\n|---|---:|---:|---:|---:|\n");
+        StringBuilder text = new StringBuilder("""
+                | Pipeline | Values | Keys | Subscribers | CPU time | Decodes | Allocated | Heap per row |
+                |---|---|---:|---:|---:|---:|---:|---:|
+                """);
         for (ViewCosts.Row row : costs) {
             text.append(String.format(
                     Locale.ROOT,
-                    "| %s | %,d | %,d | %s | %s |\n",
+                    "| %s | %s | %,d | %,d | %.1f µs | %.1f | %s | %s |\n",
                     row.pipeline().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    row.encoding() == ViewCosts.Encoding.JSON ? "JSON" : "a number as text",
                     row.keys(),
                     row.subscribers(),
+                    row.cpuMicros(),
+                    row.decodes(),
                     NumberText.bytes(row.allocated()),
                     NumberText.bytes(row.heapPerRow())));
         }

@@ -11,113 +11,193 @@ import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Flux;
 
-/** Counts what one change costs that affects one row. A simulated node does all of its work on the calling thread. */
+/**
+ * Measures what one change costs that affects one row. A simulated node does all of its work on the calling thread. It
+ * uses only what the last release has too.
+ */
 public final class ViewCosts {
 
     private static final int CHANGES = 5_000;
-    private static final int GROUPS = 1_000;
+
+    /** Number of times that the changes are made. The first time only warms up, and the quickest one is reported. */
+    private static final int ROUNDS = 8;
+
+    private static final int GROUPS = 100;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final Comparator<Map.Entry<String, Item>> HIGHEST_FIRST =
+            Map.Entry.comparingByValue(Comparator.comparingInt(Item::number).reversed());
 
     /** The pipelines that are measured. Each emits an element for each change. */
     public enum Pipeline {
+        DIFFS,
         FILTER,
+        MAP_VALUES,
         COUNT_BY,
+        AGGREGATE,
         GROUP_BY,
+        INDEX_BY,
+        OVERLAY,
         JOIN,
         TOP,
-        DIFFS,
+        TOP_BY,
         MIRROR
     }
 
-    /** Decodes and allocated bytes are per change. */
-    public record Row(
-            Pipeline pipeline, int keys, int subscribers, double decodes, double allocated, double heapPerRow) {}
+    /** How a value is stored. */
+    public enum Encoding {
+        /** Only its number, as text. */
+        TRIVIAL,
+        /** With four lines, in about 200 B. */
+        JSON
+    }
 
+    public record Line(String article, String size, long cents) {}
+
+    public record Item(int number, List<Line> lines) {}
+
+    /** CPU time, decodes and allocated bytes are per change. */
+    public record Row(
+            Pipeline pipeline,
+            Encoding encoding,
+            int keys,
+            int subscribers,
+            double cpuMicros,
+            double decodes,
+            double allocated,
+            double heapPerRow) {}
+
+    private final SimulatedCluster cluster;
+    private final Encoding encoding;
+    private final List<Line> lines;
+    private final Codec<Item> json = Codec.json(Item.class);
     private long decodes;
     private long elements;
+    private int written;
 
-    private final Codec<Integer> numbers = new Codec<>() {
+    private final Codec<Item> items = new Codec<>() {
         @Override
-        public Bytes encode(Integer number) {
-            return Bytes.utf8(number.toString());
+        public Bytes encode(Item item) {
+            return encoding == Encoding.JSON ? json.encode(item) : Bytes.utf8(Integer.toString(item.number));
         }
 
         @Override
-        public Integer decode(Bytes bytes) {
+        public Item decode(Bytes bytes) {
             decodes++;
-            return Integer.valueOf(bytes.toUtf8());
+            return encoding == Encoding.JSON ? json.decode(bytes) : new Item(Integer.parseInt(bytes.toUtf8()), lines);
         }
     };
 
-    private ViewCosts() {}
+    private ViewCosts(SimulatedCluster cluster, Encoding encoding) {
+        this.cluster = cluster;
+        this.encoding = encoding;
+        this.lines = Collections.nCopies(encoding == Encoding.JSON ? 4 : 0, new Line("green tea", "M", 250));
+    }
 
-    public static Row measure(Pipeline pipeline, int keys, int subscribers) {
+    public static Row measure(Pipeline pipeline, Encoding encoding, int keys, int subscribers) {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            return new ViewCosts().run(cluster, pipeline, keys, subscribers);
+            return new ViewCosts(cluster, encoding).run(pipeline, keys, subscribers);
         }
     }
 
-    private Topic<Integer, Integer> filled(SimulatedCluster cluster, String name, int keys) {
-        Topic<Integer, Integer> topic =
-                cluster.node("n1").topic(TopicSpec.of(name, numbers, numbers).maxKeys(keys));
-        topic.putAll(Flux.range(0, keys).map(key -> Map.entry(key, key))).block();
+    private Topic<String, Item> filled(String name, int keys) {
+        Topic<String, Item> topic = cluster.node("n1")
+                .topic(TopicSpec.of(name, Codec.utf8(), items)
+                        .maxKeys(Math.max(1, keys))
+                        .maxBytes(Long.MAX_VALUE));
+        topic.putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, new Item(key, lines))))
+                .block();
         return topic;
     }
 
-    private Flux<?> streamOf(SimulatedCluster cluster, Pipeline pipeline, View<Integer, Integer> view, int keys) {
-        return switch (pipeline) {
-            case FILTER -> counted(view.filter((key, value) -> value >= 0).states());
-            case COUNT_BY ->
-                counted(view.countBy((key, value) -> value % GROUPS).states());
-            case GROUP_BY ->
-                counted(view.groupBy((key, value) -> value % GROUPS).states());
+    private static String groupOf(String key, Item item) {
+        return "k" + item.number % GROUPS;
+    }
+
+    private Flux<?> streamOf(Pipeline pipeline, View<String, Item> view, int keys) {
+        Flux<?> elementsOfView = switch (pipeline) {
+            case DIFFS, MIRROR -> view.diffs(Duration.ZERO);
+            case FILTER -> view.filter((_, item) -> item.number >= 0).states();
+            case MAP_VALUES -> view.mapValues((_, item) -> item.number).states();
+            case COUNT_BY -> view.countBy((_, item) -> item.number / GROUPS).states();
+            case AGGREGATE ->
+                view.aggregate(
+                                ViewCosts::groupOf,
+                                0L,
+                                (sum, item) -> sum + item.number,
+                                (sum, item) -> sum - item.number)
+                        .states();
+            case GROUP_BY -> view.groupBy(ViewCosts::groupOf).states();
+            case INDEX_BY -> view.indexBy((_, _) -> "all").get("all").diffs(Duration.ZERO);
+            case OVERLAY -> view.overlay(filled("upper", 0).view()).states();
             case JOIN ->
-                counted(view.join(filled(cluster, "right", GROUPS).view(), (key, value) -> value % GROUPS, Integer::sum)
-                        .states());
-            case TOP -> counted(view.top(10, Map.Entry.comparingByValue(Comparator.reverseOrder())));
-            case DIFFS -> counted(view.diffs(Duration.ZERO));
-            case MIRROR ->
-                filled(cluster, "copy", keys)
-                        .mirror(counted(view.diffs(Duration.ZERO)))
-                        .flux();
+                view.join(
+                                filled("right", GROUPS).view(),
+                                ViewCosts::groupOf,
+                                (item, other) -> item.number + other.number)
+                        .states();
+            case TOP -> view.top(10, HIGHEST_FIRST);
+            case TOP_BY -> view.topBy(ViewCosts::groupOf, 3, HIGHEST_FIRST).states();
         };
+        return pipeline == Pipeline.MIRROR
+                ? filled("copy", keys)
+                        .mirror(counted(view.diffs(Duration.ZERO)))
+                        .flux()
+                : counted(elementsOfView);
     }
 
     private <T> Flux<T> counted(Flux<T> stream) {
-        return stream.doOnNext(element -> elements++);
+        return stream.doOnNext(_ -> elements++);
     }
 
-    private Row run(SimulatedCluster cluster, Pipeline pipeline, int keys, int subscribers) {
-        Topic<Integer, Integer> topic = filled(cluster, "rows", keys);
-        Flux<?> stream = streamOf(cluster, pipeline, topic.view(), keys).onErrorComplete(NodeClosedException.class);
+    private Row run(Pipeline pipeline, int keys, int subscribers) {
+        Topic<String, Item> topic = filled("rows", keys);
+        Flux<?> stream = streamOf(pipeline, topic.view(), keys).onErrorComplete(NodeClosedException.class);
         long without = Heap.reachableBytes();
         for (int i = 0; i < subscribers; i++) {
             stream.subscribe();
         }
         cluster.advance(Duration.ofSeconds(1));
         double heap = (double) (Heap.reachableBytes() - without) / keys;
-        int changes = Math.max(100, CHANGES / subscribers);
-        change(cluster, topic, 0, changes);
+        int changes = Math.max(20, CHANGES / subscribers);
+        change(topic, changes);
         decodes = 0;
         elements = 0;
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        change(cluster, topic, changes, 2 * changes);
-        long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
-        if (elements != (long) changes * subscribers) {
-            throw new IllegalStateException(
-                    pipeline + " has emitted " + elements + " elements for " + changes + " changes");
+        long leastNanos = Long.MAX_VALUE;
+        for (int round = 1; round < ROUNDS; round++) {
+            long startNanos = THREADS.getCurrentThreadCpuTime();
+            change(topic, changes);
+            leastNanos = Math.min(leastNanos, THREADS.getCurrentThreadCpuTime() - startNanos);
         }
-        return new Row(pipeline, keys, subscribers, (double) decodes / changes, (double) allocated / changes, heap);
+        double allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+        double all = (ROUNDS - 1) * changes;
+        if (elements != all * subscribers) {
+            throw new IllegalStateException(
+                    pipeline + " has emitted " + elements + " elements for " + all + " changes");
+        }
+        return new Row(
+                pipeline,
+                encoding,
+                keys,
+                subscribers,
+                leastNanos / 1e3 / changes,
+                decodes / all,
+                allocated / all,
+                heap);
     }
 
-    /** Each change moves another row to the next group, and to the top. */
-    private static void change(SimulatedCluster cluster, Topic<Integer, Integer> topic, int from, int to) {
-        for (int key = from; key < to; key++) {
-            topic.put(key, topic.size() + key + 1).block();
+    /** Each change moves another row to another group, and to the top. */
+    private void change(Topic<String, Item> topic, int changes) {
+        for (int i = 0; i < changes; i++) {
+            int key = written++ % topic.size();
+            topic.put("k" + key, new Item(topic.size() + written + written / topic.size(), lines))
+                    .block();
             cluster.advance(Duration.ofMillis(1));
         }
     }

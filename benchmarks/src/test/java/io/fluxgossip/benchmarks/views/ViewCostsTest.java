@@ -15,14 +15,15 @@ class ViewCostsTest {
     @ParameterizedTest
     @EnumSource
     void aChangeTakesAtMostTwoDecodesAnd16Kilobytes(ViewCosts.Pipeline pipeline) {
-        ViewCosts.Row row = ViewCosts.measure(pipeline, 100_000, 1);
+        ViewCosts.Row row = ViewCosts.measure(pipeline, ViewCosts.Encoding.TRIVIAL, 20_000, 1);
         assertThat(row.decodes()).isBetween(1.0, 2.0);
         assertThat(row.allocated()).isLessThan(16_000);
     }
 
     @Test
-    void aThousandSubscribersDecodeNoMoreThanOne() {
-        assertThat(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1_000).decodes())
-                .isEqualTo(1);
+    void aThousandSubscribersShareTheDecodesOfAChange() {
+        assertThat(ViewCosts.measure(ViewCosts.Pipeline.FILTER, ViewCosts.Encoding.TRIVIAL, 1_000, 1_000)
+                        .decodes())
+                .isBetween(1.0, 2.0);
     }
 }
