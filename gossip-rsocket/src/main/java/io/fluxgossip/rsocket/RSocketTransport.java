@@ -6,7 +6,9 @@ import io.fluxgossip.rsocket.encryption.Encryption;
 import io.fluxgossip.rsocket.encryption.PlainSockets;
 import io.fluxgossip.rsocket.encryption.TlsSockets;
 import io.fluxgossip.transport.Transport;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpServer;
 
@@ -16,6 +18,9 @@ import reactor.netty.tcp.TcpServer;
  * {@linkplain OneEventLoop one event loop}.
  */
 final class RSocketTransport implements Transport {
+
+    /** The names that RFC 6761 reserves for loopback. */
+    private static final Pattern LOCALHOST = Pattern.compile("(?i)(.+\\.)?localhost\\.?");
 
     private final RSocketSpec spec;
 
@@ -40,8 +45,23 @@ final class RSocketTransport implements Transport {
     private Mono<RSocketSpec> safeSpec(Host host) {
         return HostAddresses.resolve(spec.bind().host())
                 .onErrorMap(failure -> new CannotListenException(spec.bind(), failure))
-                .map(addresses ->
-                        addresses.stream().allMatch(InetAddress::isLoopbackAddress) ? spec : beyondLoopback(host));
+                .map(addresses -> addresses.stream().allMatch(InetAddress::isLoopbackAddress)
+                        ? onLoopback(host, addresses.getFirst())
+                        : beyondLoopback(host));
+    }
+
+    /** A key or a certificate shows that other machines are expected, unless the bound host itself says loopback. */
+    private RSocketSpec onLoopback(Host host, InetAddress address) {
+        String name = spec.bind().host();
+        boolean saysLoopback =
+                LOCALHOST.matcher(name).matches() || NetUtil.createInetAddressFromIpAddressString(name) != null;
+        boolean isSecured = spec.secret().isPresent() || spec.tls().isPresent();
+        if (isSecured && !saysLoopback && !host.hello(spec.bind()).speaker().isObserver()) {
+            throw new IllegalArgumentException(name + " resolves to " + address.getHostAddress()
+                    + ", which no other machine can reach. Listen on 0.0.0.0, or on localhost if all nodes run on this"
+                    + " machine (bind, fluxgossip.bind, --bind)");
+        }
+        return spec;
     }
 
     private RSocketSpec beyondLoopback(Host host) {
