@@ -50,8 +50,7 @@ public sealed interface Change<K, V> {
     record Unreadable<K, V>(K key, Bytes value, @Nullable V previous, Version version) implements Change<K, V> {}
 
     /**
-     * All entries that existed at the time of subscribing have been emitted; the following events are changes. It is
-     * emitted exactly once.
+     * The topic is ready, and all its entries have been emitted; the following events are changes. It is emitted once.
      */
     record CaughtUp<K, V>() implements Change<K, V> {}
 }

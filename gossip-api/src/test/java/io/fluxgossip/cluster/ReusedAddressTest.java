@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.Member;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
@@ -108,6 +109,7 @@ class ReusedAddressTest {
     @CsvSource({"0, false", "2, false", "30, false", "2, true"})
     void nodeThatRestartsWhileItsOnlySeedIsDownRejoins(int secondsLater, boolean isSeedSilent) {
         TopicSpec<String, String> spec = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
+        cluster.runUntil(() -> production.currentHealth().state() == Health.State.UP);
         GossipNode survivor = cluster.add("n3");
         survivor.topic(spec).put("checkout", "off").subscribe();
         cluster.advance(Duration.ofSeconds(5));

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
@@ -11,14 +12,17 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.Watch;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** Each start of the manual ends, or its log names the setting that ends it. No start is ready without the state. */
 class StartsTest {
@@ -93,7 +98,7 @@ class StartsTest {
 
     @Test
     void orderedStatefulSetWithALookupStartsPodByPod() {
-        assertThat(isReadyWithin(ofSeconds(1), start("shop-0", seeds("shop-0"))))
+        assertThat(isReadyWithin(ofSeconds(11), start("shop-0", seeds("shop-0"))))
                 .isTrue();
         assertThat(isReadyWithin(ofSeconds(1), start("shop-1", seeds("shop-0", "shop-1"))))
                 .isTrue();
@@ -152,13 +157,65 @@ class StartsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "9, 9", "10, 120", "11, 120", "300, 300"})
-    void longerJoinWithinNeverShortensTheWaitForSilentSeeds(int withinSeconds, int waitSeconds) {
+    @ValueSource(ints = {0, 1, 11})
+    void joinWithinDoesNotEndTheWaitForSilentSeeds(int withinSeconds) {
         addSilentMachine("b");
-        GossipNode a = start("a", node -> seeds("a", "b").apply(node).joinWithin(ofSeconds(withinSeconds)));
 
-        assertThat(isReadyWithin(ofSeconds(waitSeconds).minusMillis(100), a)).isFalse();
-        assertThat(isReadyWithin(ofSeconds(1), a)).isTrue();
+        assertWaitsAndNames(
+                start("a", node -> seeds("a", "b").apply(node).joinWithin(ofSeconds(withinSeconds))), WAY_OUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1, 20", "1, 400", "2, 0", "2, 20", "2, 400"})
+    void restartedSeedsAreReadyOnlyWithTheStateOfARunningMember(int seedCount, int downSeconds) {
+        List<String> names = List.of("a", "b").subList(0, seedCount);
+        UnaryOperator<NodeSpec> settings =
+                node -> seeds(names.toArray(String[]::new)).apply(seedCount == 2 ? node.expectedMembers(2) : node);
+        names.forEach(name -> start(name, settings));
+        startHolder("c", settings);
+        names.forEach(name -> cluster.await(cluster.node(name).leave()));
+        cluster.advance(ofSeconds(downSeconds));
+
+        List<Topic<String, String>> restarted = names.stream()
+                .map(name -> cluster.restart(name, settings).topic(FLAGS))
+                .toList();
+
+        assertThat(cluster.await(restarted.getFirst().putIfAbsent("sale", "off")))
+                .isEqualTo("on");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void absenceAndCaughtUpWaitForReadinessWhileHeldValuesComeAtOnce(boolean isAsync) {
+        TopicSpec<String, String> spec = isAsync ? FLAGS.mode(Mode.async(ofMinutes(1))) : FLAGS;
+        cluster.node("n1").topic(spec).put("sale", "on").block();
+        Topic<String, String> flags = cluster.add("a", seeds("n1")).topic(spec);
+        cluster.cutSilently(List.of("a"), List.of("n1"));
+        List<String> seen = new ArrayList<>();
+        Stream.of("sale", "mine", "none")
+                .forEach(key -> flags.value(key)
+                        .subscribe(
+                                value -> seen.add(key + value.map("="::concat).orElse(" is absent"))));
+        List<String> all = keysOf(flags.changes());
+        List<String> watched = keysOf(flags.changes(Watch.prefix("s")));
+
+        flags.put("mine", "1").block();
+        cluster.advance(ofSeconds(5));
+        assertThat(seen).containsExactly("mine=1");
+        assertThat(all).containsExactly("mine");
+
+        cluster.heal();
+        cluster.advance(ofSeconds(20));
+        assertThat(seen).containsExactly("mine=1", "sale=on", "none is absent");
+        assertThat(all).containsExactly("mine", "sale", "caught up");
+        assertThat(watched).containsExactly("sale", "caught up");
+    }
+
+    private static List<String> keysOf(Flux<Change<String, String>> changes) {
+        List<String> keys = new ArrayList<>();
+        changes.subscribe(change ->
+                keys.add(change instanceof Change.Put<String, String> put ? put.key() : "caught up"));
+        return keys;
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.fluxgossip.fixtures.LockingStorage;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
@@ -52,6 +53,23 @@ class StopsAndRestartsTest {
         orders.put("tea", "paid").block();
 
         assertThat(cluster.runUntil(cluster.node("n1").leave().toFuture().thenApply(_ -> true)::isDone))
+                .isLessThan(ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void leaveDoesNotWaitForALaterMemberToOpenATopicOfItsStart(int startSeconds) {
+        GossipNode node = cluster.node("n1");
+        ((NodeInternals) node).setStarting(startSeconds > 0);
+        cluster.advance(ofSeconds(startSeconds));
+        node.topic(SPEC).put("tea", "paid").block();
+        ((NodeInternals) node).setStarting(false);
+        cluster.await(node.ready());
+        cluster.advance(ofMinutes(1));
+        cluster.await(cluster.add("n3").ready());
+        cluster.advance(ofSeconds(15));
+
+        assertThat(cluster.runUntil(node.leave().toFuture().thenApply(_ -> true)::isDone))
                 .isLessThan(ofSeconds(1));
     }
 
@@ -123,7 +141,12 @@ class StopsAndRestartsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void leaveWaitsForItsSuccessorToOpenATopic(boolean opens) {
+    void leaveWaitsForItsSuccessorToOpenATopicThatWasOpenedOnDemand(boolean opens) {
+        if (opens) {
+            cluster.await(cluster.node("n1").ready());
+        } else {
+            cluster.advance(ofSeconds(11));
+        }
         cluster.node("n1").topic(SPEC).put("tea", "paid").block();
         cluster.advance(ofMinutes(1));
         GossipNode successor = cluster.add("n3");

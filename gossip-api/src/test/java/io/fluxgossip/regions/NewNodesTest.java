@@ -88,15 +88,14 @@ class NewNodesTest {
     }
 
     @Test
-    void expectedMembersAwaitASilentSeedForFourSecondsAndSaySo() {
+    void expectedMembersAwaitASilentSeedForTheTimeForJoiningAndSaySo() {
         Access.parts(cluster, ClusterHooks.class).losePower("n1");
         GossipNode node = start("a", Mono.just(seeds));
         start("z", Mono.just(seeds));
 
-        cluster.advance(ofMillis(3_900));
+        cluster.advance(ofMillis(9_900));
         assertThat(node.currentHealth().reasons())
-                .contains(
-                        "the expected members are there; waiting up to 4 s for the lookup and first dial of each seed");
+                .contains("only other new nodes have been found; waiting for members that may be running");
 
         cluster.advance(ofMillis(200));
         assertThat(node.currentHealth().state()).isEqualTo(Health.State.UP);

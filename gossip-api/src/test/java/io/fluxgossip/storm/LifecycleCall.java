@@ -56,7 +56,7 @@ enum LifecycleCall {
     HELD_BY_TWO(false, by -> by.checks().held(by.self(), by.written(), Ack.of(2))),
     HELD_BY_NOBODY(false, by -> by.checks().heldByNoMember(by.self(), by.version())),
     EXPLAIN(false, by -> by.checks().explained(by.self(), by.written())),
-    CHANGES(false, by -> by.topic().changes()),
+    CHANGES(false, by -> by.checks().changes(by.self())),
     UPDATES(
             false,
             by -> by.checks()
@@ -65,7 +65,7 @@ enum LifecycleCall {
                             by.topic()
                                     .changes(Watch.<String>matching(key -> true).updatesOnly()))),
     CONFLICTS(false, by -> by.topic().conflicts()),
-    VALUE(false, by -> by.topic().value("shared")),
+    VALUE(false, by -> by.checks().value(by.self())),
     STATES(false, by -> by.topic().states()),
     AGREEMENT(false, by -> by.checks().agreement(by.self(), by.topic().agreement())),
     CONVERGED(false, by -> by.checks().converged(by.self(), by.topic().converged())),

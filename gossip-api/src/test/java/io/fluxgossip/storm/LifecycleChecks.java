@@ -22,6 +22,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -99,6 +100,9 @@ final class LifecycleChecks {
     enum Check {
         READY,
         READY_BESIDE_A_SURVIVOR,
+        RESTART_OF_AN_ONLY_SEED,
+        NO_FALSE_ABSENCE,
+        CAUGHT_UP,
         STRANGER_STAYS_OUT,
         PUT_IF_ABSENT,
         HELD_BY,
@@ -114,6 +118,7 @@ final class LifecycleChecks {
         LATER_LEAVE_AFTER_A_SUCCESS,
         LATER_LEAVE_AFTER_A_LOSS,
         LEAVE_WITHIN,
+        LEAVE_WITH_A_DROPPED_TOPIC,
         LEAVE_UNDER_LOAD
     }
 
@@ -324,6 +329,11 @@ final class LifecycleChecks {
     void checkReadyBeside(NodeRun self, NodeRun survivor) {
         Set<String> keys = survivor.permanentKeys();
         Coverage.countIf(!missing(self, keys).isEmpty(), Check.READY_BESIDE_A_SURVIVOR);
+        for (String key : missing(self, keys)) {
+            self.topic()
+                    .value(key)
+                    .subscribe(value -> check(value.isPresent(), () -> self + " reports '" + key + "' as absent"));
+        }
         self.topic()
                 .ready()
                 .subscribe(
@@ -332,6 +342,31 @@ final class LifecycleChecks {
                         () -> check(
                                 missing(self, keys).isEmpty(),
                                 () -> self + " is ready beside " + survivor + " without " + missing(self, keys)));
+    }
+
+    /** Checks that a key which the cluster had before the node started is never reported as absent. */
+    Flux<Optional<String>> value(NodeRun self) {
+        String key = self.requiredKeys().stream().findFirst().orElse("shared");
+        boolean isRequired = self.requiredKeys().contains(key);
+        Coverage.countIf(isRequired && !self.holds(key), Check.NO_FALSE_ABSENCE);
+        return self.topic()
+                .value(key)
+                .doOnNext(value -> check(
+                        value.isPresent() || !isRequired || mayBeFirst(self),
+                        () -> self + " reports '" + key + "' as absent"));
+    }
+
+    /** Checks that the keys which the cluster had before the node started precede the marker. */
+    Flux<Change<String, String>> changes(NodeRun self) {
+        Set<String> missing = new TreeSet<>(self.requiredKeys());
+        Coverage.countIf(!missing(self, missing).isEmpty(), Check.CAUGHT_UP);
+        return self.topic().changes().doOnNext(change -> {
+            if (change instanceof Change.Put<String, String> put) {
+                missing.remove(put.key());
+            } else if (change instanceof Change.CaughtUp) {
+                check(missing.isEmpty() || mayBeFirst(self), () -> self + " has caught up without " + missing);
+            }
+        });
     }
 
     Mono<Version> absent(NodeRun self, String key) {

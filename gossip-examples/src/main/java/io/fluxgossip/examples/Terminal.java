@@ -39,7 +39,10 @@ record Terminal(int port, Seeds seeds) {
     static Terminal of(String... args) {
         Address own = Address.parse("127.0.0.1:" + (args.length > 0 ? args[0] : DEFAULTS[0]));
         String[] seeds = args.length > 1 ? args : DEFAULTS;
-        return new Terminal(own.port(), Seeds.fixed(Arrays.copyOfRange(seeds, 1, seeds.length)));
+        String[] addresses = Arrays.copyOfRange(seeds, 1, seeds.length);
+        // A node that is its own only seed would first wait 10 s for members that may be running.
+        boolean isFirst = List.of(addresses).equals(List.of(own.toString()));
+        return new Terminal(own.port(), isFirst ? Seeds.none() : Seeds.fixed(addresses));
     }
 
     /** Lines that the user types, until the end of input (Ctrl-D). */

@@ -4,6 +4,7 @@ import io.fluxgossip.GossipNode;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -55,11 +56,12 @@ final class SeedSettings {
         throw new MutuallyExclusiveConfigurationPropertiesException(List.of(SEEDS, DNS), List.of(SEEDS, DNS));
     }
 
-    /** Whether this node is one of its seeds, all are on the loopback interface, and no limit for joining is set. */
+    /** Whether this node and its seeds are on loopback, a seed has its port, and no limit for joining is set. */
     static boolean areOnThisMachine(GossipProperties settings) {
         List<String> seeds = Objects.requireNonNullElse(settings.seeds(), List.of());
-        return seeds.stream().allMatch(seed -> LOOPBACK.matcher(seed).matches())
-                && seeds.contains(settings.bind())
+        String bind = Objects.requireNonNullElse(settings.bind(), "");
+        return Stream.concat(seeds.stream(), Stream.of(bind)).allMatch(LOOPBACK.asMatchPredicate())
+                && seeds.stream().anyMatch(seed -> seed.endsWith(bind.substring(bind.lastIndexOf(':'))))
                 && settings.joinUnansweredTimeout() == null
                 && settings.joinTimeout() == null;
     }

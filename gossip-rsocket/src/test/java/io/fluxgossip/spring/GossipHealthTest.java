@@ -3,6 +3,7 @@ package io.fluxgossip.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Health;
+import io.fluxgossip.fixtures.Await;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -48,11 +49,13 @@ class GossipHealthTest {
 
     /** Otherwise the first node of a cluster, or the last remaining one, would never be ready. */
     @Test
-    void nodeWithoutMembersIsReadyAfterJoinTimeout() {
+    void nodeWithoutMembersIsReadyAfterTheTimeForUnansweredSeeds() {
         withUnreachableSeed()
-                .withPropertyValues("fluxgossip.join-timeout=0s")
-                .run(context -> assertThat(status(context.getBean(HealthEndpoint.class), "gossip"))
-                        .isEqualTo(Status.UP));
+                .withPropertyValues("fluxgossip.join-unanswered-timeout=0s")
+                .run(context -> Await.until(
+                        "the node is ready",
+                        () -> status(context.getBean(HealthEndpoint.class), "gossip")
+                                .equals(Status.UP)));
     }
 
     @Test

@@ -49,7 +49,7 @@ final class WritingMember {
         GossipNode node = RSocketGossip.cluster("crash")
                 .name("n" + number)
                 .bind("127.0.0.1", number == 0 ? firstPort : 0)
-                .seeds(Seeds.fixed("127.0.0.1:" + firstPort))
+                .seeds(number == 0 ? Seeds.none() : Seeds.fixed("127.0.0.1:" + firstPort))
                 .startNow(START_LIMIT);
         Topic<String, String> topic = node.topic(TopicSpec.of("prices", Codec.utf8(), Codec.utf8())
                 .maxKeys(keys)

@@ -28,7 +28,7 @@ final class FluxCache implements NearCache {
         this.node = RSocketGossip.cluster(Node.NAME)
                 .name("node-" + number)
                 .bind("127.0.0.1", number == 0 ? port : 0)
-                .seeds(Seeds.fixed("127.0.0.1:" + port))
+                .seeds(number == 0 ? Seeds.none() : Seeds.fixed("127.0.0.1:" + port))
                 .startNow(TIMEOUT);
         CaffeineCacheManager local = new CaffeineCacheManager();
         local.setAsyncCacheMode(true);

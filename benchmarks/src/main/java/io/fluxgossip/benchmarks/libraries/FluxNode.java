@@ -85,7 +85,7 @@ final class FluxNode implements Node {
                 .maxKeys(1_000_000);
         node = cluster.name("node-" + number)
                 .bind("127.0.0.1", number == 0 ? port : 0)
-                .seeds(Seeds.fixed("127.0.0.1:" + port))
+                .seeds(number == 0 ? Seeds.none() : Seeds.fixed("127.0.0.1:" + port))
                 .node(tuning)
                 .startNow(TIMEOUT);
     }

@@ -94,7 +94,7 @@ public final class Workload {
             GossipNode node = RSocketGossip.cluster("costs")
                     .name("node-" + number)
                     .bind("127.0.0.1", port + number)
-                    .seeds(Seeds.fixed("127.0.0.1:" + port))
+                    .seeds(number == 0 ? Seeds.none() : Seeds.fixed("127.0.0.1:" + port))
                     .startNow(LIMIT);
             nodes.add(node);
             topics.add(node.topic(TopicSpec.of("costs", Codec.utf8(), Codec.utf8())));

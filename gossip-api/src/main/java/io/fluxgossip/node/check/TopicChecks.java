@@ -119,6 +119,10 @@ public final class TopicChecks {
         isApplicationStarting = isStarting;
     }
 
+    public boolean isApplicationStarting() {
+        return isApplicationStarting;
+    }
+
     /**
      * Returns whether a topic that is opened at this moment may be held back. A partial topic may be shared with
      * services whose values this one need not read, so only a strict node holds it back. Safe for any thread.

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param within time to wait if most seeds are known not to be members of a cluster; null for the default
  * @param unansweredWithin time to wait otherwise; null if the application has not chosen one
- * @param expectedMembers number of nodes, including this one, that have to be connected. It replaces both time limits;
- *     0 disables this rule
+ * @param expectedMembers number of nodes, including this one, that have to be connected. They take the place of most
+ *     seeds; 0 disables this rule
  */
 public record JoinRules(@Nullable Duration within, @Nullable Duration unansweredWithin, int expectedMembers) {
 
@@ -29,20 +29,11 @@ public record JoinRules(@Nullable Duration within, @Nullable Duration unanswered
                 : Durations.bounded(within).toMillis();
     }
 
-    /**
-     * Returns the time to wait when the seeds do not show whether a cluster exists; empty for no limit. An application
-     * that sets {@link #within} has chosen a limit too: that time if it is shorter than the default, and otherwise at
-     * least 2 minutes, so that a longer time never shortens the wait.
-     */
+    /** Returns the time to wait when the seeds do not show whether a cluster exists; empty for no limit. */
     public OptionalLong unansweredMillis(boolean hasState) {
         if (unansweredWithin != null) {
             return OptionalLong.of(Durations.bounded(unansweredWithin).toMillis());
         }
-        if (withinMillis() < DEFAULT_WITHIN_MILLIS) {
-            return OptionalLong.of(withinMillis());
-        }
-        return hasState || within != null
-                ? OptionalLong.of(Math.max(SILENCE_MILLIS, withinMillis()))
-                : OptionalLong.empty();
+        return hasState ? OptionalLong.of(Math.max(SILENCE_MILLIS, withinMillis())) : OptionalLong.empty();
     }
 }

@@ -70,14 +70,8 @@ public record NodeSettings(
         return seeds != Seeds.none();
     }
 
-    /**
-     * Returns whether the node begins a cluster at once, without searching for one: it expects no other member, and has
-     * either no seeds or no time to wait for them.
-     */
+    /** Returns whether the node begins a cluster without searching for one: it has no seeds, and expects no member. */
     public boolean beginsClusterAtOnce() {
-        if (isObserver() || joinRules.expectedMembers() > 1) {
-            return false;
-        }
-        return !hasSeeds() || (joinRules.expectedMembers() == 0 && joinRules.withinMillis() <= 0);
+        return !hasSeeds() && !isObserver() && joinRules.expectedMembers() <= 1;
     }
 }

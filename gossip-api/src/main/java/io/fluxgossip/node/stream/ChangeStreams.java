@@ -50,6 +50,7 @@ public final class ChangeStreams<K, V> {
     private final Store store;
     private final EntryCodec<K, V> codec;
     private final Executor afterWrites;
+    private final Runnable awaitReadiness;
     private final LogBudget budget;
     private final ChangeLog<Bytes, Entry> allKeys;
     private final PartialLogs partialLogs = new PartialLogs(this::logOf);
@@ -73,8 +74,16 @@ public final class ChangeStreams<K, V> {
     /** Whether a value with an owner or a lifetime has changed. Until then no subscriber needs {@link #deletedKeys}. */
     private boolean hasChangedLease;
 
-    /** @param afterWrites runs a task within the loop, after the queued writes to the topic */
-    public ChangeStreams(Store store, EntryCodec<K, V> codec, LogBudget budget, Executor afterWrites) {
+    /** Whether the topic holds what the members held, so that a missing key is known to have no value. */
+    private volatile boolean isReady;
+
+    /**
+     * @param afterWrites runs a task within the loop, after the queued writes to the topic
+     * @param awaitReadiness announces a subscriber that waits for {@link #onReady}
+     */
+    public ChangeStreams(
+            Store store, EntryCodec<K, V> codec, LogBudget budget, Executor afterWrites, Runnable awaitReadiness) {
+        this.awaitReadiness = awaitReadiness;
         this.store = store;
         this.codec = codec;
         this.budget = budget;
@@ -123,6 +132,14 @@ public final class ChangeStreams<K, V> {
         }
     }
 
+    /** Serves the subscribers that wait for an absence or a {@link Change.CaughtUp}. */
+    public void onReady() {
+        isReady = true;
+        allKeys.subscribers().notifyChanged();
+        partialLogs.notifyAllChanged();
+        valueSubscribers.notifyAllChanged();
+    }
+
     /** Returns the entry of a key if it is visible; null otherwise. */
     public @Nullable Entry visibleEntry(Bytes key) {
         Entry entry = store.get(key);
@@ -167,7 +184,7 @@ public final class ChangeStreams<K, V> {
 
     private Flux<Change<K, V>> changesOf(
             ChangeLog<Bytes, Entry> log, Predicate<? super K> isWanted, boolean updatesOnly) {
-        return log.subscribers()
+        Flux<Change<K, V>> changes = log.subscribers()
                 .flux(subscriber -> new ChangesSubscription<>(
                         subscriber,
                         log,
@@ -176,7 +193,9 @@ public final class ChangeStreams<K, V> {
                         droppedVersions::contains,
                         key -> deletedKeys.contains(key.longHash()),
                         isWanted,
+                        () -> isReady,
                         updatesOnly));
+        return updatesOnly || isReady ? changes : changes.doFirst(awaitReadiness);
     }
 
     private static <T> Set<T> recentRemovals() {
@@ -209,8 +228,11 @@ public final class ChangeStreams<K, V> {
     public Flux<Optional<V>> value(K key) {
         return Flux.defer(() -> {
             Bytes bytes = codec.encodeKey(key);
+            awaitReadiness.run();
             return valueSubscribers.flux(
-                    bytes, (subscriber, source) -> new KeyValueSubscription<>(subscriber, source, bytes, store, codec));
+                    bytes,
+                    (subscriber, source) ->
+                            new KeyValueSubscription<>(subscriber, source, bytes, store, codec, () -> isReady));
         });
     }
 

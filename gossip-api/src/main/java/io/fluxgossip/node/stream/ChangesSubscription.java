@@ -9,6 +9,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.protocol.store.Store;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
@@ -25,6 +26,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
     private final Predicate<Version> isDropped;
     private final Predicate<Bytes> isDeleted;
     private final Predicate<? super K> isWanted;
+    private final BooleanSupplier isReady;
 
     /**
      * Creates the subscription.
@@ -33,6 +35,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
      *     purged the tombstone
      * @param isDeleted tests whether a key has lately lost its value by a delete
      * @param isWanted selects the keys, before any value is decoded
+     * @param isReady tests whether the topic is ready
      * @param updatesOnly whether the subscriber skips the existing entries
      */
     ChangesSubscription(
@@ -43,11 +46,13 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
             Predicate<Version> isDropped,
             Predicate<Bytes> isDeleted,
             Predicate<? super K> isWanted,
+            BooleanSupplier isReady,
             boolean updatesOnly) {
         super(subscriber, log, updatesOnly);
         this.isDropped = isDropped;
         this.isDeleted = isDeleted;
         this.isWanted = isWanted;
+        this.isReady = isReady;
         this.store = store;
         this.codec = codec;
     }
@@ -107,6 +112,11 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
         boolean isOwnerGone =
                 lease.owned() && (lease.orphaned() || !lease.isTimed()); // without a time to live it cannot expire
         return isOwnerGone ? Change.Cause.OWNER_GONE : Change.Cause.EXPIRED;
+    }
+
+    @Override
+    protected boolean isSourceReady() {
+        return isReady.getAsBoolean();
     }
 
     @Override

@@ -152,6 +152,10 @@ public final class PartialLogs {
         return logs.values().stream().map(shared -> shared.log);
     }
 
+    void notifyAllChanged() {
+        logs().forEach(log -> log.subscribers().notifyChanged());
+    }
+
     /** Completes the streams of all logs, also of those that are created later. */
     synchronized void completeStreams() {
         ended = true;

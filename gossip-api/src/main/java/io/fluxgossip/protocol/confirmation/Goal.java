@@ -68,15 +68,18 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
     /**
      * The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress, unless
      * the last copy of a topic that matters is at stake.
+     *
+     * @param isOnDemand selects the topics that this node has opened after its start
      */
-    public static Goal handover(@Nullable String topic, long idleMillis, Predicate<String> matters) {
-        HandoverTerms terms = new HandoverTerms(topic, idleMillis, matters, /* stopsWrites= */ true);
+    public static Goal handover(
+            @Nullable String topic, long idleMillis, Predicate<String> matters, Predicate<String> isOnDemand) {
+        HandoverTerms terms = new HandoverTerms(topic, idleMillis, matters, isOnDemand, /* stopsWrites= */ true);
         return ofNode((factory, wait, open) -> factory.handover(wait, terms));
     }
 
     /** The members hold what this node holds now, while writes go on. It is late after a time without progress. */
     public static Goal delivery(long idleMillis) {
-        HandoverTerms terms = new HandoverTerms(null, idleMillis, topic -> false, /* stopsWrites= */ false);
+        HandoverTerms terms = new HandoverTerms(null, idleMillis, _ -> false, _ -> false, /* stopsWrites= */ false);
         return ofNode((factory, wait, open) -> factory.handover(wait, terms));
     }
 

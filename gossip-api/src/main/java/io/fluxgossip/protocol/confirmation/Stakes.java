@@ -77,9 +77,14 @@ record Stakes(
                 || successorsWithout(topic).findAny().isPresent();
     }
 
-    /** Returns the members that may be meant to replace this node, and have not opened a topic that they may write. */
+    /**
+     * Returns the members that may be meant to replace this node, and have not opened a topic that they may write. A
+     * topic that this node has opened at its start has none, since a successor would have done the same.
+     */
     Stream<NodeId> successorsWithout(OpenTopic topic) {
-        if (terms.onlyTopic() != null || context.isObserver()) {
+        if (terms.onlyTopic() != null
+                || context.isObserver()
+                || !terms.isOnDemand().test(topic.name())) {
             return Stream.empty();
         }
         return members.present().all().stream()

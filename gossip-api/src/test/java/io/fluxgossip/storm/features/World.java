@@ -603,7 +603,7 @@ final class World implements AutoCloseable {
         latest.keySet().forEach(number -> setDisk(number, Disk.SOUND));
         instances().forEach(instance -> setClock(instance, 0));
         advanceUntil(() -> instances().stream().noneMatch(one -> one.isLeaving || isPaused(one)), 200_000);
-        // Without a cluster, a node "begins a cluster only if a seed is up", so all have to start.
+        // Without a cluster, a node begins one only "if a seed is up", so all have to start.
         boolean lacksCluster = members().stream().allMatch(Instance::isJoining);
         for (int number = 1; number <= plan.members(); number++) {
             if (plan.has(Feature.DURABLE) || lacksCluster) {
