@@ -30,6 +30,8 @@ module io.fluxgossip.rsocket {
     requires static spring.boot.health;
     requires static spring.context;
     requires static spring.core;
+    requires static spring.web;
+    requires static jakarta.servlet;
     requires static tools.jackson.databind;
     requires static com.fasterxml.jackson.databind;
     // for what lies below it

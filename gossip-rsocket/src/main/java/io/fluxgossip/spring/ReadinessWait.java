@@ -2,7 +2,6 @@ package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.ReplicatedTopic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.spring.settings.TopicBackedBean;
 import java.time.Duration;
@@ -21,9 +20,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import reactor.core.Disposable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -43,18 +39,15 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
 
     private static final long CHECK_MILLIS = 100;
 
-    /** Time between two calls of {@link TopicBackedBean#isUpToDate}. */
-    private static final Duration BEAN_CHECK_PAUSE = Duration.ofMillis(5);
-
     private static final Duration PROGRESS_LINE_INTERVAL = Duration.ofSeconds(2);
 
     private final ConfigurableApplicationContext context;
-    private final Duration patience;
+    private final StateArrival state;
     private volatile boolean isClosing;
 
-    ReadinessWait(ConfigurableApplicationContext context, Duration patience) {
+    ReadinessWait(ConfigurableApplicationContext context, StateArrival state) {
         this.context = context;
-        this.patience = patience;
+        this.state = state;
     }
 
     @Override
@@ -79,16 +72,13 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             if (node instanceof NodeInternals internals && !internals.isTimeStanding()) {
                 Set<String> awaited = new HashSet<>(topics);
                 awaited.addAll(internals.topicsWithState());
-                new OfNode(node, internals, awaited).await(backed);
+                new OfNode(node, internals, awaited).await();
             }
         }
+        if (!isClosing) {
+            state.release();
+        }
         return !isClosing;
-    }
-
-    /** Returns whether this is a test that has not asked to wait. Its seeds usually do not run during a build. */
-    private boolean isTestThatNeedsNoCluster() {
-        return context.containsBean(TestContexts.MARK)
-                && !context.getEnvironment().containsProperty(PROPERTY);
     }
 
     /** The wait for the topics of one node. */
@@ -113,18 +103,11 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             this.topics = topics;
         }
 
-        void await(List<TopicBackedBean> backed) {
-            if (isTestThatNeedsNoCluster()) {
-                internals.giveUpFailedSeeds();
-            }
-            Disposable readiness = internals
-                    .whenReady(topics)
-                    .then(Mono.defer(() -> whenUpToDate(backed)))
-                    .onErrorComplete()
-                    .subscribe(null, null, ready::countDown);
+        void await() {
+            Disposable readiness = state.whenReady(internals, topics).subscribe(null, null, ready::countDown);
             try {
                 while (!ready.await(CHECK_MILLIS, TimeUnit.MILLISECONDS) && !isClosing) {
-                    if (isTestThatNeedsNoCluster() && internals.isWaitingForFailedSeeds()) {
+                    if (state.isTestThatNeedsNoCluster() && internals.isWaitingForFailedSeeds()) {
                         LOG.info("{}: the test starts without its seeds; {}=true waits for them", node.id(), PROPERTY);
                         return;
                     }
@@ -145,17 +128,6 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             }
         }
 
-        private Mono<Void> whenUpToDate(List<TopicBackedBean> backed) {
-            List<String> open =
-                    internals.openSpecs().stream().map(TopicSpec::name).toList();
-            return Flux.fromIterable(backed)
-                    .filter(bean -> open.contains(bean.topicName()))
-                    .all(TopicBackedBean::isUpToDate)
-                    .filter(areUpToDate -> areUpToDate)
-                    .repeatWhenEmpty(checks -> checks.delayElements(BEAN_CHECK_PAUSE, Schedulers.boundedElastic()))
-                    .then();
-        }
-
         /** Records and logs the progress, and returns why the wait ends; empty if it goes on. */
         private Optional<String> check() {
             NodeInternals.Fetch current =
@@ -171,7 +143,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                 hasMetMember |= hasMembers;
                 progressNanos = now;
             }
-            if (mayGoOn && now - progressNanos >= patience.toNanos()) {
+            if (mayGoOn && now - progressNanos >= PATIENCE.toNanos()) {
                 return Optional.of(describeStandstill(current, hasMembers));
             }
             // The longer nothing arrives, the rarer the lines. The node itself warns of the cause.
@@ -195,7 +167,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
         private String describeStandstill(NodeInternals.Fetch current, boolean hasMembers) {
             List<String> reasons = node.currentHealth().reasons();
             return (hasMembers ? "nothing of " + current.waiting() + " has arrived" : "no other member has been found")
-                    + " for " + patience.toSeconds() + " s"
+                    + " for " + PATIENCE.toSeconds() + " s"
                     + (reasons.isEmpty() ? "" : " (" + String.join("; ", reasons) + ")");
         }
     }

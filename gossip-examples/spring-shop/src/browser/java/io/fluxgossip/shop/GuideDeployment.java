@@ -59,7 +59,7 @@ final class GuideDeployment implements AutoCloseable {
                 withOwnPorts(Manual.blocks(shop, "yaml").get(0)));
         Files.write(folder.resolve("application.properties"), Manual.blocks(Manual.page("production"), "properties"));
         List<String> sources = new ArrayList<>(Manual.blocks(shop, "java"));
-        for (String recipe : List.of("Presence", "Chat", "ReadinessFilter")) {
+        for (String recipe : List.of("Presence", "Chat")) {
             sources.add(Manual.example("recipes/" + recipe + ".java"));
         }
         compile(sources);

@@ -19,12 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "a client has the address 127.0.0.2")
 class GuideRateLimitTest {
 
-    /** Switches the readiness, and sends requests without a socket. Neither filter refuses its paths. */
-    private static final String SWITCHES = """
-            // Switches.java
+    /** Sends requests without a socket. The filter does not count its path. */
+    private static final String MOCKS = """
+            // Mocks.java
             package shop;
 
-            import org.springframework.boot.availability.*;
             import org.springframework.context.ApplicationContext;
             import org.springframework.mock.http.server.reactive.*;
             import org.springframework.web.bind.annotation.*;
@@ -32,12 +31,7 @@ class GuideRateLimitTest {
             import reactor.core.publisher.*;
 
             @RestController
-            record Switches(ApplicationContext context) {
-                @GetMapping("/actuator/switch/{state}")
-                void set(@PathVariable ReadinessState state) {
-                    AvailabilityChangeEvent.publish(context, state);
-                }
-
+            record Mocks(ApplicationContext context) {
                 @GetMapping("/actuator/mock")
                 Mono<String> mock() {
                     var handler = WebHttpHandlerBuilder.applicationContext(context).build();
@@ -81,9 +75,9 @@ class GuideRateLimitTest {
     }
 
     @Test
-    void preflightsRefusedRequestsAndMockRequestsAreNotCounted(@TempDir Path folder) throws IOException {
+    void preflightsAndMockRequestsAreNotCounted(@TempDir Path folder) throws IOException {
         try (GuideDeployment shop = new GuideDeployment(folder)) {
-            shop.compile(List.of(example(), filter(), SWITCHES));
+            shop.compile(List.of(example(), filter(), MOCKS));
             shop.start(0);
             String get = "curl -s -o /dev/null -w '%{http_code} ' '127.0.0.1:8080/articles?[1-6]'";
 
@@ -92,9 +86,6 @@ class GuideRateLimitTest {
             assertThat(shop.shell(get + " -X OPTIONS -H 'Origin: https://partner.example'"
                             + " -H 'Access-Control-Request-Method: PUT'"))
                     .doesNotContain("429");
-            shop.shell("curl -sf 127.0.0.1:8080/actuator/switch/REFUSING_TRAFFIC");
-            assertThat(shop.shell(get)).isEqualTo("503 ".repeat(6).strip());
-            shop.shell("curl -sf 127.0.0.1:8080/actuator/switch/ACCEPTING_TRAFFIC");
             assertThat(shop.shell(get)).isEqualTo("200 ".repeat(5) + "429");
         }
     }
