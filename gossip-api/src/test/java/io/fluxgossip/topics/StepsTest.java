@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.Diff;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.Watch;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Mode;
@@ -236,22 +238,81 @@ class StepsTest {
         assertThat(topic.size()).isBetween(call.equals("write") ? 0 : 100, call.equals("write") ? 0 : 120);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newNodeGetsWhatTheLastHolderHasOfAStepThatItHasRefusedInPart(boolean isFull) {
+        Topic<String, String> holder =
+                cluster.node("n2").topic((isFull ? PLAIN.maxKeys(500) : PLAIN.maxEntryBytes(1_000)).partial());
+        Map<String, String> rows = new TreeMap<>(step(1, KEYS));
+        rows.put("k10", "x".repeat(2_000));
+        cluster.node("n1").topic(PLAIN).putAll(rows).block();
+        cluster.advance(ofSeconds(5));
+        cluster.crash("n1");
+        cluster.advance(ofSeconds(60));
+        assertThat(holder.size()).isBetween(500, KEYS - 1);
+
+        Topic<String, String> joining = cluster.add("n3").topic(PLAIN);
+
+        assertThat(cluster.runUntil(joining.ready().toFuture()::isDone)).isLessThan(ofSeconds(5));
+        assertThat(joining.keys()).isEqualTo(holder.keys());
+    }
+
     @Test
-    void largeMapsWaitForRoomOneAfterTheOther() {
+    void joinDoesNotWaitForSingleWritesOfACrashedWriterWhoseStepIsHeld() {
+        List<Topic<String, String>> copies = cluster.topics(PLAIN);
+        copies.getFirst().putAll(step(1, 2)).block();
+        cluster.advance(ofSeconds(5));
+        cluster.bandwidth("n1", 300_000);
+        copies.getFirst().putAll(Flux.fromIterable(step(2, 3_000).entrySet())).block();
+        cluster.advance(ofSeconds(3));
+        cluster.crash("n1");
+        assertThat(copies.getLast().size()).isBetween(100, 2_900);
+
+        Topic<String, String> joining = cluster.add("n3").topic(PLAIN);
+
+        assertThat(cluster.runUntil(joining.ready().toFuture()::isDone)).isLessThan(ofSeconds(10));
+    }
+
+    @Test
+    void mapsThatWaitForTheDiskDelayNoOtherTopic() {
         try (SimulatedCluster small =
                 SimulatedCluster.of(1, 1, node -> node.heapBudget(2 << 20).storage(disks))) {
-            Topic<String, String> topic = small.node("n1")
-                    .topic(TopicSpec.of("board", Codec.utf8(), counting).durable());
-            small.await(topic.ready());
-            disks.latency("n1", ofMillis(100), small.scheduler());
-
-            CompletableFuture<@Nullable Void> all = Flux.range(0, 10)
-                    .flatMap(number -> topic.putAll(step(number, KEYS)))
-                    .then()
+            Topic<String, String> stored = small.node("n1").topic(PLAIN.durable());
+            Topic<String, String> flags = small.node("n1").topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
+            small.await(stored.ready());
+            disks.latency("n1", ofSeconds(1), small.scheduler());
+            CompletableFuture<@Nullable Void> waiting = stored.putAll(step(1, KEYS))
+                    .and(stored.putAll(step(2, KEYS)))
                     .toFuture();
-            assertThat(encoded).hasValueBetween(KEYS, 3 * KEYS);
+
+            flags.putAll(step(1, 300)).subscribe();
+
+            assertThat(waiting).isNotDone();
+            assertThat(flags.size()).isEqualTo(300);
+        }
+    }
+
+    @Test
+    void largeMapsWaitForRoomOneAfterTheOtherAndALeaveWaitsForThem() {
+        try (SimulatedCluster small = SimulatedCluster.of(1, 1, node -> node.heapBudget(2 << 20))) {
+            GossipNode node = small.node("n1");
+            Topic<String, String> topic = node.topic(TopicSpec.of("board", Codec.utf8(), counting));
+            AtomicInteger encodedAtOnce = new AtomicInteger();
+
+            // An inline subscriber occupies the loop, so its writes wait for it.
+            CompletableFuture<@Nullable Void> all = topic.changes(
+                            Watch.<String>all().updatesOnly())
+                    .next()
+                    .flatMap(_ -> Flux.range(0, 10)
+                            .flatMap(number -> topic.putAll(step(number, KEYS)))
+                            .then()
+                            .and(node.leave().doFirst(() -> encodedAtOnce.set(encoded.get()))))
+                    .contextWrite(GossipNode.INLINE)
+                    .toFuture();
+            topic.put("k0", "first").subscribe();
             small.runUntil(all::isDone);
 
+            assertThat(encodedAtOnce).hasValueBetween(KEYS, 4 * KEYS);
             assertThat(all).isCompleted();
             assertThat(topic.snapshot()).isEqualTo(step(9, KEYS));
         }

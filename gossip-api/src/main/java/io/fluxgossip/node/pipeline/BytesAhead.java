@@ -1,7 +1,10 @@
 package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.node.loop.OrderedGate;
+import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.store.HeapBudget;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -52,6 +55,40 @@ final class BytesAhead {
         if (wasClosed && !isClosed) {
             gate.open(); // It may start the waiting calls on this thread, so the lock is not held.
         }
+    }
+
+    /** Returns writes that count from their subscription until the loop takes them, or the call ends before. */
+    Batch batchOf(List<PendingWrite> writes, long heapBytes) {
+        return new Batch(writes, heapBytes);
+    }
+
+    /** The writes of one call. Once they are taken, a call that waits for the journal does not retain them. */
+    final class Batch {
+        private final AtomicReference<List<PendingWrite>> writes;
+        private final long heapBytes;
+
+        private Batch(List<PendingWrite> writes, long heapBytes) {
+            this.writes = new AtomicReference<>(writes);
+            this.heapBytes = heapBytes;
+        }
+
+        void begin() {
+            add(heapBytes);
+        }
+
+        /** Returns the writes; none if they were taken before. */
+        List<PendingWrite> take() {
+            List<PendingWrite> taken = writes.getAndSet(List.of());
+            if (!taken.isEmpty()) {
+                add(-heapBytes);
+            }
+            return taken;
+        }
+    }
+
+    /** Completes when the calls that wait for room have been started. */
+    Mono<Void> whenPassed() {
+        return Mono.defer(() -> gate.hasCalls() ? gate.whenPassed() : Mono.empty());
     }
 
     /** Subscribes to a call when there is room, or when no other write is ahead. */

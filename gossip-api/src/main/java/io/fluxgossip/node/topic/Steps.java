@@ -7,6 +7,7 @@ import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.StagedSegments;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -24,6 +24,12 @@ import reactor.core.publisher.Mono;
  * ordered topic. Another batch is written row by row if it is too large for a step, or if a limit refuses it.
  */
 final class Steps<K, V> {
+
+    /** Number of rows from which the size of all rows of a map is estimated. */
+    private static final int MIN_SAMPLE = 1_000;
+
+    /** The heap that entries, a map and its encoded writes may take together. */
+    private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 6 * 5;
 
     private final TopicConfig config;
     private final TopicWriter writer;
@@ -49,7 +55,7 @@ final class Steps<K, V> {
         return Mono.defer(() -> {
             requireSmall(put.size(), removed.size());
             Diff<K, V> step = new Diff<>(false, put, removed);
-            Encoded puts = encode(step.put(), encoder, _ -> true);
+            Encoded puts = encode(step.put(), encoder, /* hasFallback= */ false);
             if (puts.refusal != null) {
                 return Mono.error(puts.refusal);
             }
@@ -67,7 +73,7 @@ final class Steps<K, V> {
         }
         Mono<Void> rowByRow = writer.writeAll(Flux.fromIterable(rows.entrySet()), codec::encodeWrite, config.limits());
         Mono<Void> asStep = Mono.defer(() -> {
-            Encoded puts = encode(rows, codec::encodeWrite, writer.heapBudget()::hasRoomForStep);
+            Encoded puts = encode(rows, codec::encodeWrite, /* hasFallback= */ true);
             return puts.refusal == null ? writer.writeBatch(puts.writes) : rowByRow;
         });
         return Mono.defer(() -> isSmall(rows.size(), 0) ? writer.whenRoomFor(rows.size(), asStep) : rowByRow);
@@ -91,11 +97,18 @@ final class Steps<K, V> {
 
     /** Encodes rows until they could not be written even if they replaced all that the topic holds. */
     Encoded encode(Map<K, V> rows) {
-        return encode(rows, codec::encodeWrite, _ -> true);
+        return encode(rows, codec::encodeWrite, /* hasFallback= */ false);
     }
 
-    /** @param hasRoom tests whether the heap has room for encoded writes of this size */
-    private Encoded encode(Map<K, V> rows, Function<Map.Entry<K, V>, PendingWrite> encoder, LongPredicate hasRoom) {
+    /** The map itself is in the heap too, and takes about as much as all of its writes. */
+    private boolean hasHeapFor(long heapBytes, int writeCount, int rowCount) {
+        long mapBytes = writeCount < MIN_SAMPLE ? heapBytes : heapBytes * rowCount / writeCount;
+        HeapBudget budget = writer.heapBudget();
+        return budget.hasRoomForStep(heapBytes) && budget.usedBytes() + heapBytes + mapBytes <= MAX_HEAP_BYTES;
+    }
+
+    /** @param hasFallback whether the rows can be written one by one, if the heap has no room for a step */
+    private Encoded encode(Map<K, V> rows, Function<Map.Entry<K, V>, PendingWrite> encoder, boolean hasFallback) {
         long maxBytes = config.limits().maxBytes();
         long budgetBytes = writer.heapBudget().maxBytes();
         List<PendingWrite> writes = new ArrayList<>();
@@ -105,7 +118,7 @@ final class Steps<K, V> {
             if (bytes > maxBytes && bytes > replica.bytes()) {
                 return new Encoded(writes, WriteRefusedException.topicTooLarge(config.name(), maxBytes));
             }
-            if (heapBytes > budgetBytes || !hasRoom.test(heapBytes)) {
+            if (heapBytes > budgetBytes || (hasFallback && !hasHeapFor(heapBytes, writes.size(), rows.size()))) {
                 return new Encoded(writes, WriteRefusedException.outOfMemory(config.name(), budgetBytes));
             }
             PendingWrite write = encoder.apply(row);
