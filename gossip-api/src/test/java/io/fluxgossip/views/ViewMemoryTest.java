@@ -33,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -196,6 +198,66 @@ class ViewMemoryTest {
         assertThat(paused.getReceivedOnNext()).map(Diff::reset).containsExactly(true, false);
         assertThat(stalled.getReceivedOnNext()).map(Diff::reset).containsExactly(true, true);
         assertThat(stalled.getReceivedOnNext().getLast().put()).hasSize(ROWS);
+    }
+
+    @Test
+    void subscriberThatNeedsOverAMinuteForAResetCatchesUp() {
+        TestSubscriber<Diff<String, Order>> slow = subscribe(orders.view().diffs(ZERO), 1);
+
+        for (int round = 0; round < 3; round++) {
+            put("o1", -1 - round);
+            cluster.advance(ofSeconds(slow.getReceivedOnNext().getLast().reset() ? 200 : 1));
+            slow.request(1);
+            cluster.advance(ofMillis(1));
+        }
+
+        assertThat(slow.getReceivedOnNext()).map(Diff::reset).containsExactly(true, true, false, false);
+    }
+
+    @Test
+    void aggregateSubtractsTheObjectThatItAddedDuringACollection() {
+        AtomicInteger calls = new AtomicInteger();
+        TestSubscriber<Optional<List<Object>>> parts = subscribe(
+                orders.view()
+                        .filter((_, order) -> order.number < 20)
+                        .<String, List<Object>>aggregate(
+                                (_, _) -> "all",
+                                List.of(),
+                                (all, order) -> withAfterACollection(all, order.part, calls.incrementAndGet() <= 6),
+                                (all, order) -> all.stream()
+                                        .filter(part -> !part.equals(order.part))
+                                        .toList())
+                        .value("all"),
+                Long.MAX_VALUE);
+
+        IntStream.range(1, 20).forEach(number -> put("o" + number, 100));
+
+        assertThat(parts.getReceivedOnNext().getLast().orElseThrow()).hasSize(1);
+    }
+
+    private static List<Object> withAfterACollection(List<Object> all, Object part, boolean collects) {
+        if (collects) {
+            System.gc();
+        }
+        return Stream.concat(all.stream(), Stream.of(part)).toList();
+    }
+
+    @Test
+    void manyOperatorsShareTheDecodesOfALargeStep() {
+        View<String, Order> view = orders.view();
+        IntStream.range(0, 50)
+                .forEach(number -> subscribe(
+                        view.filter((_, order) -> order.number == -number).states(), Long.MAX_VALUE));
+        decodes.set(0);
+
+        orders.putAll(IntStream.range(0, ROWS)
+                        .boxed()
+                        .collect(Collectors.toMap(number -> "o" + number, number -> new Order(number + 1))))
+                .block();
+        cluster.advance(ofSeconds(1));
+
+        // Each garbage collection meanwhile costs up to one more decode of each row.
+        assertThat(decodes).hasValueBetween(ROWS, 15 * ROWS);
     }
 
     @Test

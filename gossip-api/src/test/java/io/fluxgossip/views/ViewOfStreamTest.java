@@ -158,6 +158,19 @@ class ViewOfStreamTest {
     }
 
     @Test
+    void liveMapFollowsItsTopicAfterAJoinedStreamHasCompleted() {
+        View<String, Integer> constant = node.viewOfMaps(Mono.just(Map.of("tea", 7)));
+        LiveMap<String, Integer> joined = requireNonNull(cluster.await(orders.view()
+                .join(constant, (_, item) -> item, (_, price) -> price)
+                .keep()));
+
+        orders.put("o2", "tea").block();
+        cluster.advance(ofSeconds(1));
+
+        assertThat(joined.get("o2")).isEqualTo(7);
+    }
+
+    @Test
     void liveMapSubscribesAgainAfterAnErrorOfTheSource() {
         AtomicInteger attempts = new AtomicInteger();
         Flux<Map<String, Long>> flaky = Flux.defer(() ->

@@ -6,8 +6,10 @@ import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ final class EncodedValue {
         REPEATED
     }
 
-    private final EntryCodec<?, ?> codec;
+    private final Factory factory;
     private volatile Entry entry;
 
     /** The decoded value while it is among the most recent ones of its {@link Factory}; null afterwards. */
@@ -38,8 +40,8 @@ final class EncodedValue {
     /** Null until the value is shared. Written under the lock of this object. */
     private volatile @Nullable Reference<Object> shared;
 
-    private EncodedValue(EntryCodec<?, ?> codec, Entry entry, Object value) {
-        this.codec = codec;
+    private EncodedValue(Factory factory, Entry entry, Object value) {
+        this.factory = factory;
         this.entry = entry;
         this.recent = value;
     }
@@ -57,7 +59,7 @@ final class EncodedValue {
             return known;
         }
         Object kept = known == null ? recent : known;
-        Object value = kept == null ? Objects.requireNonNull(codec.decodeValue(entry)) : kept;
+        Object value = kept == null ? factory.decodeAgain(this) : kept;
         return use == Use.PASSING ? value : share(value, use);
     }
 
@@ -83,19 +85,48 @@ final class EncodedValue {
 
     /**
      * Creates the values of one view of a topic, and keeps the most recent ones decoded. So the operators need not
-     * decode a change again, and a small topic stays decoded. Used by one thread at a time.
+     * decode a change again, and a small topic stays decoded. One thread at a time creates values.
      */
     static final class Factory {
 
         private static final int MAX_RECENT = 1_024;
         private static final int MAX_RECENT_BYTES = 256 << 10;
+        private static final int MAX_DECODED_AGAIN = 65_536;
 
         private final EntryCodec<?, ?> codec;
         private final Queue<EncodedValue> recent = new ArrayDeque<>();
         private long recentBytes;
 
+        /** The values that were decoded again since the last garbage collection. Any thread may use it. */
+        private volatile WeakReference<@Nullable Map<EncodedValue, Object>> decodedAgain = new WeakReference<>(null);
+
         Factory(EntryCodec<?, ?> codec) {
             this.codec = codec;
+        }
+
+        /** The operators read a large change one after the other, and share what the first one has decoded. */
+        private Object decodeAgain(EncodedValue encoded) {
+            Object known = recall(encoded);
+            if (known != null) {
+                return known;
+            }
+            Object value = Objects.requireNonNull(codec.decodeValue(encoded.entry));
+            remember(encoded, value);
+            return value;
+        }
+
+        private @Nullable Object recall(EncodedValue encoded) {
+            Map<EncodedValue, Object> values = decodedAgain.get();
+            return values == null ? null : values.get(encoded);
+        }
+
+        private void remember(EncodedValue encoded, Object value) {
+            Map<EncodedValue, Object> values = decodedAgain.get();
+            if (values == null || values.size() >= MAX_DECODED_AGAIN) {
+                values = new ConcurrentHashMap<>();
+                decodedAgain = new WeakReference<>(values);
+            }
+            values.put(encoded, value);
         }
 
         /**
@@ -114,7 +145,7 @@ final class EncodedValue {
                 oldest.recent = null;
                 recentBytes -= oldest.entry.payloadBytes();
             }
-            EncodedValue encoded = new EncodedValue(codec, entry, value);
+            EncodedValue encoded = new EncodedValue(this, entry, value);
             recent.add(encoded);
             recentBytes += entry.payloadBytes();
             return encoded;

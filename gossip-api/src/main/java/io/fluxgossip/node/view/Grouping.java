@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view operator behind {@code groupBy}, {@code countBy}, {@code aggregate} and indexes: it folds the rows of each
@@ -39,7 +40,9 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
     /** The values of which an aggregate may hold a part, so that it can be subtracted only as the same object. */
     private final Map<K, V> addedValues = new HashMap<>();
 
-    private final Predicate<A> mayHoldValues;
+    /** Tests an aggregate; null if the folds read no values. */
+    private final @Nullable Predicate<A> mayHoldValues;
+
     private Rows<G, A> result = Rows.empty();
 
     /** Returns the aggregate of a group after a row has been added to it, or subtracted from it. */
@@ -62,9 +65,11 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
 
         void add(Row<K, V> row) {
             rowCount++;
+            // While the value is referenced here, the fold gets the same object.
+            V value = mayHoldValues == null ? null : row.value();
             aggregate = Objects.requireNonNull(add.apply(aggregate, row), "add returned null");
-            if (mayHoldValues.test(aggregate)) {
-                addedValues.put(row.key(), row.value());
+            if (mayHoldValues != null && mayHoldValues.test(aggregate)) {
+                addedValues.put(row.key(), Objects.requireNonNull(value));
             }
         }
 
@@ -81,7 +86,7 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
             A zero,
             Fold<K, V, A> add,
             Fold<K, V, A> subtract,
-            Predicate<A> mayHoldValues) {
+            @Nullable Predicate<A> mayHoldValues) {
         this.mayHoldValues = mayHoldValues;
         this.input = input;
         this.classifier = classifier;

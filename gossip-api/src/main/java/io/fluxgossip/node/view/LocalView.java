@@ -175,7 +175,12 @@ public final class LocalView<K, V> implements View<K, V> {
         return deriveView(
                 "countBy",
                 input -> new Grouping<K, V, G, Long>(
-                        input, classifier, 0L, (count, _) -> count + 1, (count, _) -> count - 1, _ -> false));
+                        input,
+                        classifier,
+                        0L,
+                        (count, _) -> count + 1,
+                        (count, _) -> count - 1,
+                        /* mayHoldValues= */ null));
     }
 
     @Override
@@ -223,7 +228,7 @@ public final class LocalView<K, V> implements View<K, V> {
                         Rows.empty(),
                         (members, row) -> members.withRow(row.key(), row),
                         (members, row) -> members.with(row.key(), null),
-                        _ -> false));
+                        /* mayHoldValues= */ null));
     }
 
     private <G> BiFunction<K, V, Collection<? extends G>> atMostOne(

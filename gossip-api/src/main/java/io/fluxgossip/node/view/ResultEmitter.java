@@ -28,6 +28,9 @@ final class ResultEmitter<T> {
     /** Time for which a subscriber may leave a newer result untaken before it counts as stalled. */
     private static final long STALL_MILLIS = 60_000;
 
+    /** Upper limit of that time for a subscriber that has returned from a stall. */
+    private static final long MAX_STALL_MILLIS = 3_600_000;
+
     private static final long NOT_DUE = -1;
 
     private final Loop loop;
@@ -43,6 +46,9 @@ final class ResultEmitter<T> {
 
     /** The time since which the subscriber could have taken a result, or {@link #NOT_DUE}. */
     private volatile long dueMillis = NOT_DUE;
+
+    /** After a stall it is twice as long as that was, or a client that needs long for a reset would get only resets. */
+    private volatile long patienceMillis = STALL_MILLIS;
 
     private final AtomicBoolean isStallTimerSet = new AtomicBoolean();
     private final Disposable.Swap stallTimer = Disposables.swap();
@@ -87,6 +93,9 @@ final class ResultEmitter<T> {
                 if (result == null || result == emitted.get() || isHeldBack()) {
                     return null;
                 }
+                long sinceMillis = dueMillis;
+                boolean hasStalled = sinceMillis != NOT_DUE && emitted.get() == null;
+                patienceMillis = hasStalled ? Math.min(2 * (loop.now() - sinceMillis), MAX_STALL_MILLIS) : STALL_MILLIS;
                 dueMillis = NOT_DUE;
                 E element = elementFactory.between(emitted.getAndSet(result), result);
                 if (element != null && pauseMillis > 0) {
@@ -154,10 +163,10 @@ final class ResultEmitter<T> {
         long sinceMillis = dueMillis;
         if (sinceMillis == NOT_DUE || isPaused || !isBehindWithRows()) {
             dueMillis = NOT_DUE;
-        } else if (loop.now() - sinceMillis >= STALL_MILLIS) {
+        } else if (loop.now() - sinceMillis >= patienceMillis) {
             emitted.compareAndSet(last, null);
         } else {
-            checkForStallIn(sinceMillis + STALL_MILLIS - loop.now());
+            checkForStallIn(Math.min(STALL_MILLIS, sinceMillis + patienceMillis - loop.now()));
         }
     }
 

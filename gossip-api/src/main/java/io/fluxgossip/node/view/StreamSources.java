@@ -56,6 +56,20 @@ public final class StreamSources {
         }
     }
 
+    /** The identity of a stream as a source. */
+    private static final class Identity {
+        private volatile boolean hasCompleted;
+    }
+
+    /** Returns whether a query reads a stream that has completed by itself. */
+    static boolean hasCompletedStream(Query<?> query) {
+        return switch (query) {
+            case Query.Source<?> source -> source.identity() instanceof Identity stream && stream.hasCompleted;
+            case Query.Derived<?> derived -> derived.inputs().stream().anyMatch(StreamSources::hasCompletedStream);
+            case Query.Selection<?, ?, ?> selection -> hasCompletedStream(selection.input());
+        };
+    }
+
     public StreamSources(Delivery delivery) {
         this.subscriberThreads = Schedulers.fromExecutor(work -> delivery.task(() -> {
                     work.run();
@@ -66,16 +80,18 @@ public final class StreamSources {
 
     /** The states have no numbers, since any of them may be the first one of a new subscriber. */
     <K, V> Query<Rows<K, V>> sourceOf(Publisher<Diff<K, V>> diffs) {
+        Identity identity = new Identity();
         Flux<NumberedState<Rows<K, V>>> states = Flux.defer(
                         () -> Flux.from(diffs).map(new Table<K, V>()::apply))
+                .doOnComplete(() -> identity.hasCompleted = true)
                 .onErrorMap(ViewException::new)
                 .subscribeOn(subscriberThreads)
                 .cancelOn(subscriberThreads)
-                .transformDeferredContextual(
-                        (rows, context) -> ConflatedSubscription.isLasting(context) ? rows : untilCompleted(rows))
+                .transformDeferredContextual((rows, context) ->
+                        ConflatedSubscription.isLasting(context) ? rows.concatWith(Flux.never()) : untilCompleted(rows))
                 .takeUntilOther(closed.asMono())
                 .map(rows -> new NumberedState<>(0, rows));
-        return new Query.Source<>(new Object(), states, Mono.just(0L));
+        return new Query.Source<>(identity, states, Mono.just(0L));
     }
 
     /** A stream that has not emitted yet goes on until it has, so that a request during a shutdown is answered. */

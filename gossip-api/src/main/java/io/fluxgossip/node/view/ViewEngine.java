@@ -105,14 +105,18 @@ public final class ViewEngine {
     /** The context in which the source stages subscribe to their topics. */
     private final ContextView sourceContext;
 
-    /** Computes the lasting views once the streams of this engine's sources complete; null before. */
-    private volatile @Nullable ViewEngine successor;
+    /** Computes the lasting views whose sources have completed in this engine. It has no successor itself. */
+    private final @Nullable ViewEngine successor;
+
+    /** Whether the node has completed its streams. */
+    private volatile boolean isSucceeded;
 
     public ViewEngine(Loop loop) {
-        this(loop, Context.empty());
+        this(loop, Context.empty(), new ViewEngine(loop, ConflatedSubscription.LASTING, null));
     }
 
-    private ViewEngine(Loop loop, ContextView sourceContext) {
+    private ViewEngine(Loop loop, ContextView sourceContext, @Nullable ViewEngine successor) {
+        this.successor = successor;
         this.loop = loop;
         this.sourceContext = sourceContext;
         this.log = new ThrottledLog(loop::now, LOG::warn);
@@ -121,19 +125,22 @@ public final class ViewEngine {
 
     /** Called before the streams complete on a node that goes on running; see {@link #lastingFlux}. */
     public void continueLastingViews() {
-        successor = new ViewEngine(loop, ConflatedSubscription.LASTING);
+        isSucceeded = true;
     }
 
     /**
-     * Emits the results of a query, also after {@code completeStreams}. That call ends the stages that all subscribers
-     * share, so the query is then computed afresh, from sources that do not complete.
+     * Emits the results of a query, also after {@code completeStreams}, or the completion of a stream that it reads.
+     * Either ends the stages that all subscribers share, so the query is then computed afresh, from sources that do not
+     * complete.
      */
     <T> Flux<T> lastingFlux(Query<T> query) {
-        Flux<T> afterCompletion = Mono.fromSupplier(() -> successor)
+        Flux<T> afterCompletion = Mono.justOrEmpty(successor)
+                .filter(_ -> isSucceeded || StreamSources.hasCompletedStream(query))
                 .flatMapMany(next -> next.distinctResults(query))
                 .onErrorComplete(NodeClosedException.class)
                 .onErrorComplete(TopicClosedException.class);
-        return distinctResults(query).concatWith(afterCompletion);
+        return distinctResults(query)
+                .switchOnFirst((first, all) -> first.hasValue() || isSucceeded ? all.concatWith(afterCompletion) : all);
     }
 
     /** Emits each result of a query whose content differs from the one emitted before. */
@@ -151,8 +158,8 @@ public final class ViewEngine {
      */
     <T, E> Flux<E> flux(Query<T> query, ResultEmitter.ElementFactory<T, E> elementFactory, long pauseMillis) {
         return Flux.deferContextual(context -> {
-            ViewEngine next = successor;
-            ViewEngine engine = next != null && ConflatedSubscription.isLasting(context) ? next : this;
+            ViewEngine engine =
+                    successor != null && ConflatedSubscription.isLasting(context) && isSucceeded ? successor : this;
             return Flux.using(
                     () -> engine.attach(query),
                     subscriber -> subscriber.emitter.flux(elementFactory, pauseMillis),
