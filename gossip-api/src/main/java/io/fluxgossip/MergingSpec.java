@@ -47,7 +47,7 @@ public final class MergingSpec<T> extends TopicSettings<MergingSpec<T>> {
 
     /**
      * Ends each write after this time. A node that writes the same key or element again extends the lifetime of its
-     * earlier writes to it.
+     * earlier writes to it. A counter that is not owned ends as a whole, this long after the last addition of any node.
      *
      * @param ttl 1 ms or more
      */

@@ -16,7 +16,6 @@ import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -156,7 +155,7 @@ class DeploymentsTest {
 
     @Test
     @Tag("slow")
-    void combinedAdditionEndsNoEarlierAndAtMostOneLifetimeLater() {
+    void counterEndsAsAWholeOneLifetimeAfterItsLastAddition() {
         MergingSpec<CounterTopic<String>> spec =
                 TopicSpec.counter("usage", Codec.utf8()).expiring(ofMinutes(16));
         CounterTopic<String> reader = cluster.topics(spec).getFirst();
@@ -165,13 +164,11 @@ class DeploymentsTest {
             replace("n4", spec);
             cluster.advance(ofMinutes(4));
 
-            // The additions of this round and the two before are within their lifetime; those of six rounds ago
-            // are more than two lifetimes old.
-            long sum = Objects.requireNonNull(reader.get("k"));
-            assertThat(sum >> Math.max(0, round - 2)).isEqualTo((1L << Math.min(3, round + 1)) - 1);
-            assertThat(Long.numberOfTrailingZeros(sum)).isGreaterThan(round - 6);
+            assertThat(reader.get("k")).isEqualTo((2L << round) - 1);
         }
-        cluster.advance(ofMinutes(12));
+        cluster.advance(ofMinutes(10));
+        assertThat(reader.get("k")).isEqualTo((1L << 12) - 1);
+        cluster.advance(ofMinutes(2));
         assertThat(reader.size()).isZero();
     }
 }

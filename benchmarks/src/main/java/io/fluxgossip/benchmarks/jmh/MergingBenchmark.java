@@ -63,6 +63,7 @@ public class MergingBenchmark {
                 new MergeSettings(MergeKind.COUNTER, false, 0),
                 CONFIG,
                 ALL_PRESENT,
+                now -> now,
                 (cell, fault) -> {
                     throw fault;
                 },

@@ -14,6 +14,7 @@ import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.member.MemberPresence;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
+import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,12 @@ public final class MergingTopicFactory {
      * Creates the empty merged state of a topic that is about to be opened; null if it is no merging topic.
      */
     public static @Nullable MergedTopic createMergedState(
-            TopicSpec<?, ?> spec, Loop loop, NodeSettings settings, Members members, ForeignEntries foreign) {
+            TopicSpec<?, ?> spec,
+            Loop loop,
+            GossipCore core,
+            NodeSettings settings,
+            Members members,
+            ForeignEntries foreign) {
         MergeSettings merging = Access.parts(spec, SpecParts.class).merging();
         if (merging == null) {
             return null;
@@ -44,6 +50,7 @@ public final class MergingTopicFactory {
                 merging,
                 spec.config(),
                 new MemberPresence(members, loop.id(), mayWrite),
+                core::leaseMillis,
                 (entry, fault) -> {
                     foreign.onHeld(entry);
                     log.logRefusal("ignored an incompatible entry of " + entry.origin() + " in topic '" + spec.name()

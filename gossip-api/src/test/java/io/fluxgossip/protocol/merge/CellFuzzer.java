@@ -31,7 +31,7 @@ public final class CellFuzzer implements WriterPresence {
         }
         MergeKind kind = oneOf(List.of(MergeKind.values()), input[0]);
         MergedTopic topic = new MergedTopic(
-                new MergeSettings(kind, false, 0), TOPIC, new CellFuzzer(), (cell, why) -> {}, () -> {});
+                new MergeSettings(kind, false, 0), TOPIC, new CellFuzzer(), now -> now, (cell, why) -> {}, () -> {});
         topic.onOpened(NOW, SELF, Replica.empty(TOPIC, SELF));
         for (int at = 1; at + 1 < input.length; at += 2 + Byte.toUnsignedInt(input[at + 1])) {
             int writer = input[at] & 7;

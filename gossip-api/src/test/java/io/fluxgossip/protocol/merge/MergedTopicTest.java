@@ -45,6 +45,7 @@ class MergedTopicTest {
                     new MergeSettings(merge, false, 0),
                     CONFIG,
                     this,
+                    now -> now,
                     (entry, fault) -> refused.add(entry),
                     () -> conflicts++);
             topic.onOpened(nowMillis, id, Replica.empty(CONFIG, id));

@@ -53,6 +53,7 @@ class MergedCellSizeTest {
                 new MergeSettings(merge, false, 0),
                 TopicConfig.of("t"),
                 alone,
+                now -> now,
                 (entry, fault) -> fault.printStackTrace(),
                 () -> {});
         topic.onOpened(0, WRITER, Replica.empty(TopicConfig.of("t"), WRITER));
