@@ -26,7 +26,7 @@ import java.util.Set;
  * Passes on the knowledge of which values were deleted, when the deletes themselves have been purged. It adds the old
  * ranges that a topic receives to its {@link UnprovenRanges}. Whenever this node is found to hold all that a peer
  * holds, it asks that peer which of them it can prove, each peer once and one at a time. After a catch-up it also asks
- * one ready peer for the retired origins.
+ * one ready peer for the ranges that no digest shows: those of retired origins, and those beyond gaps.
  */
 public final class RangeProofs {
 
@@ -147,7 +147,7 @@ public final class RangeProofs {
             return Optional.of(new DigestResponse.Proof(request.topic(), request.ranges(), List.of()));
         }
         Delta unproven = replica.unprovenRanges().unprovenPartsOf(request.ranges());
-        List<Run> retired = request.wantsRetired() ? replica.retiredHistories(budget) : List.of();
+        List<Run> retired = request.wantsRetired() ? replica.rangesOutsideTheDigest(budget) : List.of();
         return unproven.isEmpty() && retired.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new DigestResponse.Proof(request.topic(), unproven, retired));

@@ -6,8 +6,11 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * the form of an empty segment.
  */
 public final class UnprovenRanges {
+
+    /** Number of ranges beyond gaps that a proof names for one origin. */
+    private static final int MAX_PROVEN_BEYOND_GAPS = 64;
 
     private final Histories histories;
     private final NavigableMap<NodeId, Run> byOrigin = new TreeMap<>();
@@ -64,8 +70,9 @@ public final class UnprovenRanges {
         return range != null && range.after() < version.timestamp() && version.timestamp() <= range.upTo();
     }
 
-    boolean hasRangeOf(NodeId origin) {
-        return byOrigin.containsKey(origin);
+    boolean overlaps(Run segment) {
+        Run range = byOrigin.get(segment.origin());
+        return range != null && range.after() < segment.upTo() && segment.after() < range.upTo();
     }
 
     public boolean isEmpty() {
@@ -90,23 +97,51 @@ public final class UnprovenRanges {
      * Returns the parts of a peer's ranges that this node cannot prove either: its own, and what it has not received.
      */
     public Delta unprovenPartsOf(Delta asked) {
-        NavigableMap<NodeId, Run> parts = new TreeMap<>();
+        List<Run> parts = new ArrayList<>();
         for (Run range : asked.runs()) {
-            Run own = byOrigin.get(range.origin());
-            if (own != null) {
-                addOverlap(range, own.after(), own.upTo(), parts);
+            long after = range.after();
+            for (Map.Entry<Long, Long> proven : provenRangesOf(range.origin()).entrySet()) {
+                overlapOf(range, after, proven.getKey()).ifPresent(parts::add);
+                after = Math.max(after, proven.getValue());
             }
-            addOverlap(range, histories.watermark(range.origin()), Long.MAX_VALUE, parts);
+            overlapOf(range, after, Long.MAX_VALUE).ifPresent(parts::add);
         }
-        return new Delta(List.copyOf(parts.values()));
+        return new Delta(parts);
     }
 
-    private static void addOverlap(Run range, long after, long upTo, NavigableMap<NodeId, Run> parts) {
+    /** Returns the first received ranges of an origin without its unproven one, by their beginning. */
+    private NavigableMap<Long, Long> provenRangesOf(NodeId origin) {
+        NavigableMap<Long, Long> proven = new TreeMap<>();
+        History history = histories.forSending(origin);
+        if (history == null) {
+            return proven;
+        }
+        Run unproven = byOrigin.get(origin);
+        Stream.concat(
+                        Stream.of(Map.entry(0L, history.watermark())),
+                        history.ranges().heldOutOfOrder().entrySet().stream().limit(MAX_PROVEN_BEYOND_GAPS))
+                .forEach(range -> {
+                    proven.put(
+                            range.getKey(),
+                            unproven == null ? range.getValue() : Math.min(range.getValue(), unproven.after()));
+                    if (unproven != null && range.getValue() > unproven.upTo()) {
+                        proven.put(Math.max(range.getKey(), unproven.upTo()), range.getValue());
+                    }
+                });
+        proven.entrySet().removeIf(range -> range.getKey() >= range.getValue());
+        return proven;
+    }
+
+    private static Optional<Run> overlapOf(Run range, long after, long upTo) {
         long start = Math.max(range.after(), after);
         long end = Math.min(range.upTo(), upTo);
-        if (start < end) {
-            parts.merge(range.origin(), range(range.origin(), start, end), UnprovenRanges::span);
-        }
+        return start < end ? Optional.of(range(range.origin(), start, end)) : Optional.empty();
+    }
+
+    /** A gap of this node needs no proof. It becomes unproven when it is filled. */
+    private boolean isPartlyReceived(Run range) {
+        History history = histories.forSending(range.origin());
+        return history != null && history.ranges().overlaps(range.after(), range.upTo());
     }
 
     /**
@@ -117,14 +152,17 @@ public final class UnprovenRanges {
      */
     public void narrow(Delta asked, Delta remaining) {
         NavigableMap<NodeId, Run> left = new TreeMap<>();
-        remaining.runs().forEach(range -> left.merge(range.origin(), range, UnprovenRanges::span));
+        remaining.runs().stream()
+                .filter(this::isPartlyReceived)
+                .forEach(range -> left.merge(range.origin(), range, UnprovenRanges::span));
         for (Run range : asked.runs()) {
             Run own = byOrigin.get(range.origin());
             if (own != null && range.after() <= own.after() && own.upTo() <= range.upTo()) {
                 byOrigin.remove(own.origin());
                 Run unproven = left.get(own.origin());
                 if (unproven != null) {
-                    addOverlap(own, unproven.after(), unproven.upTo(), byOrigin);
+                    overlapOf(own, unproven.after(), unproven.upTo())
+                            .ifPresent(part -> byOrigin.put(own.origin(), part));
                 }
                 cached = null;
             }

@@ -73,6 +73,12 @@ public final class ReceivedRanges {
         return !outOfOrder.isEmpty();
     }
 
+    /** Returns whether any part of {@code (after, upTo]} has been received. */
+    public boolean overlaps(long after, long upTo) {
+        Map.Entry<Long, Long> range = outOfOrder.lowerEntry(upTo);
+        return after < knownUpTo || (range != null && range.getValue() > after);
+    }
+
     /** Returns whether a write was refused that is not known to be superseded. */
     public boolean hasRefusedWrites() {
         return !refused.isEmpty();

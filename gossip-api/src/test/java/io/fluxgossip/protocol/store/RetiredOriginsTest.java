@@ -181,7 +181,7 @@ class RetiredOriginsTest {
     void newNodeIsSentTheRetiredOriginsOldestFirst() {
         List<NodeId> origins = retireOneAfterTheOther();
 
-        assertThat(replica.retiredHistories(new Budget(1 << 20)))
+        assertThat(replica.rangesOutsideTheDigest(new Budget(1 << 20)))
                 .map(Run::origin)
                 .isEqualTo(origins);
     }

@@ -1,7 +1,6 @@
 package io.fluxgossip.storm.features;
 
 import static io.fluxgossip.storm.Exemption.CONDITIONAL_WRITE_HAS_WAITED;
-import static io.fluxgossip.storm.Exemption.DELETED_VALUE_WAS_BEYOND_A_GAP;
 import static io.fluxgossip.storm.Exemption.DELETE_MAY_BE_FORGOTTEN;
 import static io.fluxgossip.storm.Exemption.VALUE_MAY_HAVE_ENDED;
 import static io.fluxgossip.storm.Exemption.VIEW_WAITS_FOR_READINESS;
@@ -45,7 +44,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     private final Map<Instance, List<Follower>> followers = new HashMap<>();
 
     /** A removal with the value that its node had. */
-    private record Deletion(Write removal, String value, boolean wasBeyondGap) {}
+    private record Deletion(Write removal, String value) {}
 
     private record Follower(
             String stream, Map<String, Object> content, Function<Map<String, String>, Map<String, ?>> query) {}
@@ -150,7 +149,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         write.lifetime = step.action() == Action.PUT_EXPIRING ? step.amount() : 0;
         byValue.put(value, write);
         if (value.isEmpty() && before != null) {
-            deletions.add(new Deletion(write, before, !isWithoutGap(topic, writeOf(before))));
+            deletions.add(new Deletion(write, before));
         }
         Mono<Version> call = switch (step.action()) {
             case REMOVE -> topic.remove(key);
@@ -169,11 +168,6 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                         () -> write + " after " + before);
             }
         }));
-    }
-
-    private static boolean isWithoutGap(Topic<String, String> topic, Write held) {
-        Version version = held.version;
-        return version != null && Internals.replicaOf(topic).watermark(version.origin()) >= version.timestamp();
     }
 
     /** Returns a write on the condition that the key has no value, or that a certain write to it was the last. */
@@ -254,9 +248,8 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                     .filter(deletion -> deletion.removal.isOnDisk)
                     .forEach(deletion -> world.check(
                             holders().stream()
-                                            .noneMatch(member -> deletion.value.equals(
-                                                    topic(member).get(deletion.removal.key)))
-                                    || DELETED_VALUE_WAS_BEYOND_A_GAP.appliesIf(deletion.wasBeyondGap),
+                                    .noneMatch(member ->
+                                            deletion.value.equals(topic(member).get(deletion.removal.key))),
                             Check.VALUES_DELETED_VALUE_RETURNS_FROM_A_DISK,
                             deletion::toString));
         }
