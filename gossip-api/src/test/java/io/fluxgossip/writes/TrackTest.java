@@ -1,6 +1,7 @@
 package io.fluxgossip.writes;
 
 import static io.fluxgossip.fixtures.TestNodes.SPEC;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,14 +26,18 @@ import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
@@ -196,6 +201,68 @@ class TrackTest {
         assertThat(here.entry("k")).isEqualTo(later);
         cluster.advance(ofMinutes(1));
         assertThat(there.get("k")).isEqualTo(write.equals("remove") ? null : "later");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1, 10, sync, 1000",
+        "n1, 0, sync, 1000",
+        "n2, 10, sync, 1000",
+        "n2, 0, sync, 1000",
+        "n2, 0, sync, 0",
+        "n2, 0, async(1m), 200000",
+        "n2, 10, async(1m), 200000"
+    })
+    void olderSubscriptionTakesItsKeyBackWithoutAGap(String newerOn, int graceSeconds, String mode, int laterMillis) {
+        cluster.latency(ofMillis(5));
+        cluster.await(here.switchTo(Mode.parse(mode), Scope.CLUSTER));
+        cluster.advance(ofSeconds(5));
+        Duration grace = ofSeconds(graceSeconds);
+        Disposable older = here.track("k", "older", grace, Flux.never()).subscribe();
+        cluster.advance(ofMillis(laterMillis));
+        Disposable newer = (newerOn.equals("n1") ? here : there)
+                .track("k", "newer", grace, Flux.never())
+                .subscribe();
+        cluster.advance(ofSeconds(1));
+        List<Optional<String>> shown = new ArrayList<>();
+        Stream.of(here, there).forEach(topic -> topic.value("k").subscribe(shown::add));
+
+        newer.dispose();
+        cluster.advance(ofMinutes(6));
+        assertThat(shown).doesNotContain(Optional.empty());
+        assertThat(there.get("k")).isEqualTo("older");
+
+        older.dispose();
+        cluster.advance(ofMinutes(6));
+        assertThat(there.keys()).isEmpty();
+    }
+
+    @Test
+    void olderSubscriptionTakesItsKeyBackFromANodeThatHasCrashed() {
+        var _ = track(here, "older");
+        var _ = track(there, "newer");
+        assertThat(here.get("k")).isEqualTo("newer");
+
+        cluster.crash("n2");
+        cluster.advance(ofSeconds(30));
+
+        assertThat(here.get("k")).isEqualTo("older");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writeOnTheNodeOfTheNewerSubscriptionIsNotUndone(boolean removes) {
+        var _ = track(here, "online");
+        CompletableFuture<?> newer = track(there, "online");
+
+        (removes ? there.remove("k") : there.put("k", "banned", Put.expiring(ofMinutes(1)))).block();
+        cluster.advance(ofSeconds(1));
+        newer.cancel(false);
+        cluster.advance(ofSeconds(30));
+
+        assertThat(here.get("k")).isEqualTo(removes ? null : "banned");
+        cluster.advance(ofMinutes(1));
+        assertThat(here.keys()).isEmpty();
     }
 
     @Test
