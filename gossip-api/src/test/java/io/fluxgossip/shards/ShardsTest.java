@@ -650,6 +650,25 @@ class ShardsTest {
         assertThat(holders()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void holderWhoseMessagesAreLostStopsBeforeTheMajorityStarts(int companions) {
+        String holder = holderOfWorkThatNeedsAMajority();
+        List<String> others = new ArrayList<>(List.of("n1", "n2", "n3", "n4", "n5"));
+        others.remove(holder);
+        List<String> minority = new ArrayList<>(others.subList(0, companions));
+        others.removeAll(minority);
+        minority.add(holder);
+        minority.forEach(from -> others.forEach(to -> cluster.cutSilently(from, to)));
+
+        cluster.runUntil(() -> holders().stream().anyMatch(others::contains));
+
+        for (int check = 0; check < 600; check++) {
+            assertThat(holders()).doesNotContain(holder);
+            cluster.advance(ofMillis(100));
+        }
+    }
+
     @Test
     void shortSuspicionStopsWorkThatNeedsAMajorityOnlyBriefly() {
         String holder = holderOfWorkThatNeedsAMajority();

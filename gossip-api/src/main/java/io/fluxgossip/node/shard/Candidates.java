@@ -59,6 +59,9 @@ public final class Candidates {
         /** Whether the node is strict, and has found that it cannot read a topic. */
         boolean isHeldBack();
 
+        /** Whether a member suspects this node, whose messages do not reach it. */
+        boolean isDoubtedBy(NodeId member);
+
         /** Completes when the selected topics are ready. */
         Mono<Void> whenReady(Predicate<String> topics);
 
@@ -137,9 +140,10 @@ public final class Candidates {
         return !topic.startsWith(Candidacy.TOPIC_PREFIX);
     }
 
+    /** A node whose messages are lost suspects no member, but must stop its work before they declare it failed. */
     boolean isTrusted(String member) {
         Member known = members.byName(member);
-        return known == null || known.state() == MemberStatus.ALIVE;
+        return known == null || (known.state() == MemberStatus.ALIVE && !host.isDoubtedBy(known.id()));
     }
 
     /** Completes when this node holds what these members have written, or after the limit. */

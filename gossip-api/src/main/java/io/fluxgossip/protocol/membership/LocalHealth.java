@@ -1,7 +1,11 @@
 package io.fluxgossip.protocol.membership;
 
 import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether this node can trust its own failure detection, as in Lifeguard (Dadgar, Phillips and Currey, <i>Lifeguard:
@@ -27,13 +31,23 @@ final class LocalHealth {
     private int multiplier;
     private long lastMessageMillis;
     private long lossyUntilMillis;
+    private final long probeMillis;
+
+    /** Null unless this node is accused, and has no sign yet that its refutation has arrived. */
+    private volatile @Nullable Doubt doubt;
+
+    /**
+     * @param dueMillis when a member should have answered
+     * @param accusedToo the members that may be cut off together with this node, so that their answers show nothing
+     */
+    private record Doubt(long dueMillis, Set<NodeId> accusedToo) {}
 
     LocalHealth(CoreContext context) {
         this.context = context;
         Detection detection = context.config().detection();
+        probeMillis = detection.tries() * detection.timeout().toMillis();
         isolatedAfterMillis = Math.max(
-                detection.tries() * detection.timeout().toMillis(),
-                MIN_SILENT_INTERVALS * detection.interval().toMillis());
+                probeMillis, MIN_SILENT_INTERVALS * detection.interval().toMillis());
     }
 
     /** Records a message of any peer, and returns whether it has ended an isolation. */
@@ -41,6 +55,35 @@ final class LocalHealth {
         boolean wasIsolated = isIsolated();
         lastMessageMillis = context.nowMillis();
         return wasIsolated;
+    }
+
+    /** Records a message that accuses this node, and perhaps other members. */
+    void onAccusedBy(NodeId peer, Set<NodeId> accusedToo) {
+        Doubt earlier = doubt;
+        if (earlier == null) {
+            doubt = new Doubt(context.nowMillis() + probeMillis, Set.copyOf(accusedToo));
+        } else if (!earlier.accusedToo.contains(peer)) {
+            Set<NodeId> all = new HashSet<>(accusedToo);
+            all.addAll(earlier.accusedToo);
+            doubt = new Doubt(earlier.dueMillis, Set.copyOf(all));
+        }
+    }
+
+    /** Records that a member has answered a message that carried this node's current state. */
+    void onAnsweredBy(NodeId member) {
+        Doubt current = doubt;
+        if (current != null && !current.accusedToo.contains(member)) {
+            doubt = null;
+        }
+    }
+
+    /**
+     * Whether a member may be about to declare this node failed: this node is accused, and for a whole probe only
+     * members that are accused too have answered it. Safe from any thread.
+     */
+    boolean isDoubtedBy(NodeId member, long nowMillis) {
+        Doubt current = doubt;
+        return current != null && nowMillis >= current.dueMillis && !current.accusedToo.contains(member);
     }
 
     boolean hasReceivedSince(long millis) {

@@ -81,7 +81,11 @@ enum Preset {
     FULL_COUNTERS(
             3, Phase.IDLE, Set.of(COUNTERS, LIMITS, PAUSES, PARTITIONS, Feature.LEAVES, SHORT_RETENTION), Set.of()),
     /** The idle check waits longer for full members with few links, and must still notice endless traffic. */
-    FULL_MEMBERS(2, Phase.IDLE, Set.of(COUNTERS, LIMITS, PARTIAL, FEW_LINKS, PARTITIONS), Set.of());
+    FULL_MEMBERS(2, Phase.IDLE, Set.of(COUNTERS, LIMITS, PARTIAL, FEW_LINKS, PARTITIONS), Set.of()),
+    /** A counter with a lifetime gets additions throughout a rolling update. */
+    ACTIVE_COUNTERS(3, Phase.RECOVERY, Set.of(COUNTERS, LIFETIMES, Feature.LEAVES), Set.of(DURABLE)),
+    /** The messages of one member after the other are lost, while it still receives those of the others. */
+    MUTE_HOLDERS(3, Phase.RECOVERY, Set.of(SHARDS, SINGLETON, Feature.ONE_WAY_CUTS), Set.of());
 
     /** Number of seeds that the preset has in each round of the storm. */
     final int weight;

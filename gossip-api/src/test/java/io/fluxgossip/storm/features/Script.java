@@ -64,6 +64,8 @@ final class Script {
             case REPLACEMENTS -> replaceDuringOutages();
             case RIGHTS -> changeReadersAndWriters();
             case LEAVES -> leaveBehindCuts();
+            case ACTIVE_COUNTERS -> countDuringRestarts();
+            case MUTE_HOLDERS -> muteEachMember();
             default -> randomSteps();
         }
         return steps;
@@ -363,6 +365,31 @@ final class Script {
             int node = running.remove(/* index */ running.getFirst() == 2 ? 0 : random.nextInt(running.size()));
             steps.add(new Step(Action.LEAVE, node, 0, 0));
             steps.add(Step.waiting(20_000));
+        }
+    }
+
+    private void countDuringRestarts() {
+        for (int addition = 0; addition < 20; addition++) {
+            int node = 1 + addition / 3 % plan.members();
+            steps.add(new Step(Action.COUNT, node, 0, 0));
+            steps.add(Step.waiting(random.nextInt(2_000, 6_000)));
+            if (addition % 3 == 2 && random.nextBoolean()) {
+                steps.add(new Step(Action.LEAVE, node, 0, 1));
+                steps.add(Step.waiting(2_000));
+                steps.add(new Step(Action.START, node, 0, 0));
+            }
+        }
+    }
+
+    private void muteEachMember() {
+        IntStream.range(0, 4).forEach(row -> steps.add(new Step(Action.WRITE_ROW, member(), row, 18)));
+        for (int mute = 1; mute <= Math.min(3, plan.members()); mute++) {
+            steps.add(Step.waiting(20_000));
+            for (int to = 1; to <= plan.members(); to++) {
+                steps.add(new Step(Action.CUT_ONE_WAY, mute, to, 0));
+            }
+            steps.add(Step.waiting(random.nextInt(25_000, 45_000)));
+            add(Action.HEAL, 1);
         }
     }
 
