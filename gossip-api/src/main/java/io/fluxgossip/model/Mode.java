@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The way in which updates of a topic travel to other nodes: pushed at once, or found by comparison at an interval. In
@@ -165,6 +167,41 @@ public sealed interface Mode {
         public String toString() {
             return "async(" + shortTextOf(interval) + ")";
         }
+    }
+
+    /**
+     * Reads what {@code toString} writes, such as {@code sync}, {@code async(5s)} or {@code adaptive(500ms, repair
+     * every 5s, by tree)}. {@code async} alone has the default interval.
+     *
+     * @throws IllegalArgumentException if the text is no mode
+     */
+    static Mode parse(String text) {
+        String time = "\\d{1,9}(?:ms|s|m)";
+        Matcher parts = Pattern.compile("(sync|async|adaptive)(?:\\((?:(" + time + ")(?:, )?)?(?:repair every (" + time
+                        + ")(?:, )?)?(?:by (.+))?\\))?")
+                .matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "mode must be like sync, sync(100ms), async(5s) or adaptive(500ms), was '" + text + "'");
+        }
+        Optional<Duration> first = Optional.ofNullable(parts.group(2)).map(Mode::durationOf);
+        Duration repair =
+                Optional.ofNullable(parts.group(3)).map(Mode::durationOf).orElse(DEFAULT_INTERVAL);
+        Optional<Dissemination> by = Optional.ofNullable(parts.group(4)).map(Dissemination::parse);
+        if (parts.group(1).equals("async") && (parts.group(3) != null || by.isPresent())) {
+            throw new IllegalArgumentException("async has only an interval, was '" + text + "'");
+        }
+        return switch (parts.group(1)) {
+            case "sync" -> new Sync(repair, first.orElse(Duration.ZERO), by);
+            case "adaptive" -> new Adaptive(repair, first.orElse(Duration.ZERO), by);
+            default -> new Async(first.orElse(DEFAULT_INTERVAL));
+        };
+    }
+
+    private static Duration durationOf(String shortText) {
+        return shortText.endsWith("ms")
+                ? Duration.ofMillis(Long.parseLong(shortText.replace("ms", "")))
+                : Duration.parse("PT" + shortText);
     }
 
     /** Returns, for example, {@code 100ms}, {@code 90s} or {@code 10m}, as the command line does. */

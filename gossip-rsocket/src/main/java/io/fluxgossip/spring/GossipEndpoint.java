@@ -185,16 +185,33 @@ final class GossipEndpoint {
     }
 
     /**
-     * @param interval between two exchanges; 1 second by default
+     * @param mode as {@link #overview} shows it, or {@code reset} for the mode of each node's spec
+     * @param interval between two exchanges, in place of that in {@code mode}
      * @param scope the whole cluster by default
      */
     @WriteOperation
     Mono<Map<String, String>> switchMode(
-            @Selector String topic, TopicProperties.Way mode, @Nullable Duration interval, @Nullable Scope scope) {
-        Mode next = mode.every(Objects.requireNonNullElse(interval, Mode.DEFAULT_INTERVAL));
+            @Selector String topic, String mode, @Nullable Duration interval, @Nullable Scope scope) {
+        Scope where = Objects.requireNonNullElse(scope, Scope.CLUSTER);
+        String text = mode.strip().toLowerCase(Locale.ROOT);
         return named(topic)
-                .flatMap(open -> open.switchTo(next, Objects.requireNonNullElse(scope, Scope.CLUSTER)))
-                .map(before -> Map.of("before", before.toString(), "now", next.toString()));
+                .flatMap(open -> (text.equals("reset")
+                                ? open.resetMode(where)
+                                : open.switchTo(modeOf(text, interval), where))
+                        .map(before -> Map.of(
+                                "before", before.toString(), "now", open.mode().toString())))
+                .onErrorMap(IllegalArgumentException.class, wrong -> refused(String.valueOf(wrong.getMessage())));
+    }
+
+    private static Mode modeOf(String text, @Nullable Duration interval) {
+        Mode mode = Mode.parse(text);
+        return interval == null
+                ? mode
+                : switch (mode) {
+                    case Mode.Sync sync -> sync.repairEvery(interval);
+                    case Mode.Adaptive adaptive -> adaptive.repairEvery(interval);
+                    case Mode.Async _ -> Mode.async(interval);
+                };
     }
 
     private Mono<ReplicatedTopic> named(String topic) {

@@ -24,7 +24,7 @@ final class GossipWebExtension {
     /** See {@link GossipEndpoint#switchMode}. */
     @WriteOperation
     Mono<WebEndpointResponse<Map<String, String>>> switchMode(
-            @Selector String topic, TopicProperties.Way mode, @Nullable Duration interval, @Nullable Scope scope) {
+            @Selector String topic, String mode, @Nullable Duration interval, @Nullable Scope scope) {
         return endpoint.switchMode(topic, mode, interval, scope)
                 .map(WebEndpointResponse::new)
                 .onErrorResume(

@@ -9,10 +9,12 @@ import io.fluxgossip.MergingSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
@@ -55,10 +57,14 @@ class GossipEndpointTest {
     }
 
     private static int switchToAsync(HttpClient client, String topic) {
+        return post(client, topic, "{\"mode\": \"async\", \"interval\": \"5s\"}");
+    }
+
+    private static int post(HttpClient client, String topic, String json) {
         return client.headers(headers -> headers.set("Content-Type", "application/json"))
                 .post()
                 .uri("/actuator/gossip/" + topic)
-                .send(ByteBufFlux.fromString(Mono.just("{\"mode\": \"async\", \"interval\": \"5s\"}")))
+                .send(ByteBufFlux.fromString(Mono.just(json)))
                 .response()
                 .map(response -> response.status().code())
                 .blockOptional(Applications.LIMIT)
@@ -77,6 +83,23 @@ class GossipEndpointTest {
                     Topic<?, ?> flags = context.getBean(Topic.class);
                     assertThat(flags.modes().filter(mode -> !mode.pushes()).blockFirst(Applications.LIMIT))
                             .isEqualTo(Mode.async(Duration.ofSeconds(5)));
+
+                    HttpClient client = Applications.client(context.getSourceApplicationContext());
+                    Mode.Sync windowed = Mode.sync(Duration.ofMillis(100));
+                    for (Mode reported : List.of(
+                            windowed,
+                            windowed.repairEvery(Duration.ofMinutes(2)).by(Dissemination.tree()),
+                            Mode.sync().by(Dissemination.rumor()),
+                            Mode.adaptive(Duration.ofSeconds(1)).by(Dissemination.direct()),
+                            Mode.async(Duration.ofMillis(1_500)))) {
+                        assertThat(post(client, "flags", "{\"mode\": \"" + reported + "\"}"))
+                                .isEqualTo(200);
+                        assertThat(flags.mode()).isEqualTo(reported);
+                    }
+                    assertThat(post(client, "flags", "{\"mode\": \"sync(soon)\"}"))
+                            .isEqualTo(400);
+                    assertThat(post(client, "flags", "{\"mode\": \"reset\"}")).isEqualTo(200);
+                    assertThat(flags.mode()).isEqualTo(Mode.sync());
                 });
     }
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Flux;
@@ -57,9 +58,6 @@ final class ImportCommand extends TopicCommand {
         }
         content.warnings().forEach(observed::warn);
         List<Line> current = content.lines();
-        if (current.stream().anyMatch(line -> line.expires() == null && line.ttlMillis() == 0)) {
-            observed.warnOfLifetime(topic(), "values without one in the file never end");
-        }
         boolean isOneStep = current.size() <= StagedSegments.MAX_STEP_WRITES;
         if (!isOneStep) {
             observed.warn("the import is not one step, which has at most " + StagedSegments.MAX_STEP_WRITES
@@ -90,11 +88,12 @@ final class ImportCommand extends TopicCommand {
     private static void importStep(ObservedCluster observed, Topic<Bytes, Bytes> topic, List<Line> lines) {
         Map<Bytes, Bytes> values = new LinkedHashMap<>();
         Map<Bytes, Put> lifetimes = new HashMap<>();
+        Put byDefault = observed.defaultPutOf(topic.name());
         for (Line line : lines) {
             values.put(line.key(), line.value());
-            lifetimes.put(line.key(), lifetimeOf(line));
+            lifetimes.put(line.key(), lifetimeOf(line).orElse(byDefault));
         }
-        Version last = observed.writeStep(topic, values, key -> lifetimes.getOrDefault(key, Put.plain()))
+        Version last = observed.writeStep(topic, values, key -> lifetimes.getOrDefault(key, byDefault))
                 .blockOptional()
                 .orElseThrow();
         Flux<Version> writes = Flux.fromIterable(lines)
@@ -113,8 +112,8 @@ final class ImportCommand extends TopicCommand {
                 + largest.value().size() + " bytes";
     }
 
-    private static Put lifetimeOf(Line line) {
+    private static Optional<Put> lifetimeOf(Line line) {
         long leftMillis = line.leftMillis(Instant.now());
-        return leftMillis == 0 ? Put.plain() : Put.expiring(Duration.ofMillis(leftMillis));
+        return leftMillis == 0 ? Optional.empty() : Optional.of(Put.expiring(Duration.ofMillis(leftMillis)));
     }
 }

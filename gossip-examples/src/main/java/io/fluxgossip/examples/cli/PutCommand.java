@@ -35,8 +35,10 @@ final class PutCommand extends TopicCommand {
     @Option(
             names = "--ttl",
             converter = Durations.class,
-            description = "Lifetime of the value, such as 10m (default: for ever).")
+            description = "Lifetime of the value, such as 10m (default: that of the topic, or for ever).")
     private Optional<Duration> ttl = Optional.empty();
+
+    private Optional<Put> how = Optional.empty();
 
     @Option(names = "--force", description = "Also replace JSON by other text, or UTF-8 by other bytes.")
     private boolean isForced;
@@ -44,7 +46,7 @@ final class PutCommand extends TopicCommand {
     @Override
     void checkArguments() {
         super.checkArguments();
-        how();
+        how = ttl.map(Put::expiring);
         if (text.isPresent() == file.isPresent()) {
             throw new IllegalArgumentException("either VALUE or --value-file is required, and not both");
         }
@@ -57,23 +59,19 @@ final class PutCommand extends TopicCommand {
         checkEncoding(key + text.orElse(""));
     }
 
-    private Put how() {
-        return ttl.map(Put::expiring).orElse(Put.plain());
-    }
-
     @Override
     int run(ObservedCluster observed, Output out) {
         Topic<Bytes, Bytes> topic = observed.writable(topic());
-        if (ttl.isEmpty()) {
-            observed.warnOfLifetime(topic(), "this value never ends without --ttl");
-        }
         Optional<String> mismatch = ValueWarnings.mismatchOf(topic.get(Bytes.utf8(key)), value);
         if (mismatch.isPresent() && !isForced) {
             throw new CommandFailedException(
                     "nothing was written, since " + mismatch.get() + ". Use --force to write it anyway");
         }
         ValueWarnings.of(value).forEach(observed::warn);
-        out.line(observed.confirm(topic, topic.put(Bytes.utf8(key), value, how())), "result");
+        out.line(
+                observed.confirm(
+                        topic, topic.put(Bytes.utf8(key), value, how.orElseGet(() -> observed.defaultPutOf(topic())))),
+                "result");
         return 0;
     }
 }

@@ -29,7 +29,7 @@ final class ValueWarnings {
      * @param previous null if the key has no value
      */
     static Optional<String> mismatchOf(@Nullable Bytes previous, Bytes value) {
-        if (previous != null && isStructuredOrQuoted(previous)) {
+        if (previous != null && isClearlyJson(previous)) {
             return whyNotJson(value).map(cause -> "the previous value is JSON and the new one is not: " + cause);
         }
         return previous != null && isUtf8(previous) && !isUtf8(value)
@@ -55,13 +55,13 @@ final class ValueWarnings {
         return warnings;
     }
 
-    /** A bare number, {@code true} or {@code null} is valid JSON too, but may as well be text. */
-    private static boolean isStructuredOrQuoted(Bytes value) {
+    /** A bare number or {@code null} is valid JSON too, but may as well be text. A boolean is usually a flag. */
+    private static boolean isClearlyJson(Bytes value) {
         if (whyNotJson(value).isPresent()) {
             return false;
         }
         JsonNode tree = JSON.readTree(value.toArray());
-        return tree.isContainer() || tree.isString();
+        return tree.isContainer() || tree.isString() || tree.isBoolean();
     }
 
     private static boolean isUtf8(Bytes value) {

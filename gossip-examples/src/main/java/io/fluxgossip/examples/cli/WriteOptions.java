@@ -44,7 +44,7 @@ record WriteOptions(Map<String, String> given) {
             } else {
                 throw new BadLineException(
                         "'" + option[0] + "' is not an option of a write; options are --ttl 5m, --owned,"
-                                + " --if-absent, --if-version TIMESTAMP, --ack all|holders|majority|N, --within 2s");
+                                + " --if-absent, --if-version TIMESTAMP, --ack all|holders|N, --within 2s");
             }
         }
         return new Read(new WriteOptions(given), rest);
@@ -60,7 +60,7 @@ record WriteOptions(Map<String, String> given) {
             boolean isPublish = verb == Verb.PUBLISH;
             if (isPublish ? !EVENT_OPTIONS.contains(option) : option.equals("--to")) {
                 throw new BadLineException("'" + option + "' is not an option of " + verb.word()
-                        + (isPublish ? "; options are --to a,b, --ack all|holders|majority|N, --within 2s" : ""));
+                        + (isPublish ? "; options are --to a,b, --ack all|holders|N, --within 2s" : ""));
             }
             if (!hasEffect(option, verb)) {
                 throw new BadLineException("'" + option + "' has no effect on this " + verb.word()
@@ -145,12 +145,10 @@ record WriteOptions(Map<String, String> given) {
             return switch (word) {
                 case "all" -> Ack.all();
                 case "holders" -> Ack.holders();
-                case "majority" -> Ack.majority();
                 default -> Ack.of(Integer.parseInt(word));
             };
         } catch (IllegalArgumentException wrong) {
-            throw new BadLineException(
-                    "--ack must be all, holders, majority or a number of members, was '" + word + "'");
+            throw new BadLineException("--ack must be all, holders or a number of members, was '" + word + "'");
         }
     }
 

@@ -200,14 +200,24 @@ class ObserverCommandsTest {
     }
 
     @Test
-    void theLifetimesThatMembersDeclareApply() {
+    void theLifetimesThatMembersDeclareApply(@TempDir Path folder) throws IOException {
         GossipNode node = nodes.get(1);
-        node.topic(TopicSpec.of("bans", Codec.utf8(), Codec.utf8()).expiring(Duration.ofHours(1)));
+        Topic<String, String> bans =
+                node.topic(TopicSpec.of("bans", Codec.utf8(), Codec.utf8()).expiring(Duration.ofHours(1)));
         node.topic(TopicSpec.events("audit", Codec.utf8()).keep(Duration.ofHours(1)));
         node.topic(TopicSpec.events("ticks", Codec.utf8()).keep(Duration.ofSeconds(5)));
 
-        assertFails(run("put bans ann 1"), 0, "topic 'bans' declares a lifetime of PT1H");
+        Path lines = Files.writeString(folder.resolve("bans.json"), """
+                {"key": "imported", "value": "1"}
+                {"key": "short", "value": "1", "ttlMillis": 60000}
+                """);
+
+        assertThat(run("put bans ann 1").err()).isEmpty();
         assertThat(run("put bans bob 1 --ttl 1m").err()).isEmpty();
+        assertThat(run("import bans " + lines).err()).isEmpty();
+        assertThat(List.of("ann", "bob", "imported", "short"))
+                .map(key -> Objects.requireNonNull(bans.entry(key)).ttlMillis())
+                .containsExactly(3_600_000L, 60_000L, 3_600_000L, 60_000L);
         assertThat(run("mode audit async --interval 1m").status()).isZero();
         assertFails(run("mode ticks async --interval 2s"), 1, "keeps events for PT5S");
     }
@@ -436,6 +446,10 @@ class ObserverCommandsTest {
         assertThat(flags().get("k")).asString().isEqualTo("{\"a\":1}");
         assertThat(run("put flags k off --force").status()).isZero();
         assertThat(flags().get("k")).asString().isEqualTo("off");
+
+        run("put flags checkout true");
+        assertFails(run("put flags checkout off"), 1, "--force");
+        assertThat(run("put flags checkout false").status()).isZero();
     }
 
     @ParameterizedTest
