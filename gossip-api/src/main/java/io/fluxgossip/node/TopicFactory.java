@@ -101,7 +101,7 @@ record TopicFactory(
         StalenessFeed staleness = new StalenessFeed(
                 loop, waits, members, health, confirmations, spec.name(), feed -> meters.register(spec.name(), feed));
         KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
-        MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, settings, members, foreign);
+        MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, core, settings, members, foreign);
         return merged != null
                 ? MergingTopicFactory.create(parts, services, merged)
                 : new ValueTopic<>(parts, services, members);

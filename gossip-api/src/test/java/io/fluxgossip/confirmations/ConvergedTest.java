@@ -129,7 +129,6 @@ class ConvergedTest {
                 topic.put("a", "1", Put.heldBy(Ack.holders(), ofSeconds(1))).toFuture();
         List<List<Map<String, String>>> met = Stream.of(
                         Ack.holders(),
-                        Ack.majority(),
                         Ack.of(3),
                         Ack.members(member -> member.name().equals("n2")))
                 .map(ack -> follow(topic.converged(ack)))

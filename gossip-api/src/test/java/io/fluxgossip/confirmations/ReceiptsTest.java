@@ -74,12 +74,11 @@ class ReceiptsTest {
     }
 
     @Test
-    void partitionedMembersAreMissingButMajorityConfirms() {
+    void partitionedMembersAreMissingButAQuorumConfirms() {
         List<Topic<String, String>> topics = cluster.topics(SPEC);
         cluster.runUntilConverged();
         cluster.partition("n4", "n5");
         Version version = put(topics.get(0), "k");
-        assertThat(held(topics.get(0), version, Ack.majority()).by()).contains("n1");
         assertThat(held(topics.get(0), version, Ack.of(3)).by()).isEqualTo(Set.of("n1", "n2", "n3"));
         Held held = notHeld(topics.get(0), version, Ack.all());
         assertThat(held.missing()).containsOnlyKeys("n4", "n5");
@@ -165,11 +164,11 @@ class ReceiptsTest {
     }
 
     @Test
-    void joiningNodeAloneSatisfiesNeitherAckAllNorMajority() {
+    void joiningNodeAloneSatisfiesNeitherAckAllNorHolders() {
         cluster.partition("n1", "n2", "n3", "n4", "n5");
         Topic<String, String> topic = cluster.add("late").topic(SPEC);
         Version version = put(topic, "k");
-        for (Ack wanted : List.of(Ack.all(), Ack.majority())) {
+        for (Ack wanted : List.of(Ack.all(), Ack.holders())) {
             assertThatThrownBy(() -> cluster.await(topic.whenHeldBy(version, wanted, Duration.ofSeconds(5))))
                     .isInstanceOf(NotHeldException.class);
         }
@@ -217,7 +216,7 @@ class ReceiptsTest {
 
     @Test
     void newNodeAsksMembersThatItMeetsLaterIfAKnownOneDeparts() {
-        Held held = heldAfterDeparture(newNodeWithout("n4", "n5"), Ack.majority(), () -> cluster.crash("n2"));
+        Held held = heldAfterDeparture(newNodeWithout("n4", "n5"), Ack.of(4), () -> cluster.crash("n2"));
 
         assertThat(held.by()).hasSizeGreaterThanOrEqualTo(4);
     }

@@ -102,11 +102,11 @@ class NewNodesTest {
     }
 
     @Test
-    void firstMajorityOfANewNodeIsOneOfTheWholeCluster() {
+    void firstQuorumOfANewNodeIsOneOfTheWholeCluster() {
         cluster.latency(List.of("n1", "a"), earlier.subList(1, 9), ofMillis(40)).topics(PRICES);
         Topic<String, String> prices = cluster.add("a").topic(PRICES);
 
-        Distances.timeOf(cluster, prices.put("tea", "2.50", Put.heldBy(Ack.majority(), ofSeconds(20))));
+        Distances.timeOf(cluster, prices.put("tea", "2.50", Put.heldBy(Ack.of(6), ofSeconds(20))));
 
         assertThat(cluster.topics(PRICES))
                 .filteredOn(copy -> copy.containsKey("tea"))
@@ -114,11 +114,10 @@ class NewNodesTest {
     }
 
     @Test
-    void firstMajorityOfANewNodeDoesNotWaitForAMemberWithoutPower() {
+    void firstQuorumOfANewNodeDoesNotWaitForAMemberWithoutPower() {
         cluster.topics(PRICES);
         Access.parts(cluster, ClusterHooks.class).losePower("n1");
-        Mono<Version> held =
-                cluster.add("a").topic(PRICES).put("tea", "2.50", Put.heldBy(Ack.majority(), ofSeconds(20)));
+        Mono<Version> held = cluster.add("a").topic(PRICES).put("tea", "2.50", Put.heldBy(Ack.of(6), ofSeconds(20)));
 
         assertThat(Distances.timeOf(cluster, held)).isLessThan(ofSeconds(1));
     }

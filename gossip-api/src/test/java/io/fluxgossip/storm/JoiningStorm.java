@@ -65,7 +65,7 @@ public final class JoiningStorm implements LongConsumer {
         HELD_BY_HOLDERS,
         HELD_BY_SELECTED,
         CONVERGED,
-        HELD_BY_MAJORITY,
+        HELD_BY_QUORUM,
         HELD_BY_ALL,
         AGREEMENT;
 
@@ -74,7 +74,7 @@ public final class JoiningStorm implements LongConsumer {
         }
 
         boolean needsTheTopicOnAll() {
-            return compareTo(HELD_BY_MAJORITY) >= 0;
+            return compareTo(HELD_BY_QUORUM) >= 0;
         }
     }
 
@@ -257,8 +257,8 @@ public final class JoiningStorm implements LongConsumer {
                     topic.converged(Ack.holders())
                             .next()
                             .doOnNext(state -> assertThat(state.entries()).containsKey("stored"));
-                case HELD_BY_MAJORITY ->
-                    topic.put(key, "v", Put.heldBy(Ack.majority(), NO_LIMIT))
+                case HELD_BY_QUORUM ->
+                    topic.put(key, "v", Put.heldBy(Ack.of((earlier.size() + 1) / 2 + 1), NO_LIMIT))
                             .doOnNext(held -> assertThat(2 * copiesOf(key, cluster.nodes()))
                                     .isGreaterThan(earlier.size() + 1));
                 case AGREEMENT ->

@@ -52,7 +52,7 @@ enum LifecycleCall {
     READY(false, by -> by.checks().ready(by.self(), by.topic().ready())),
     AWAIT(false, by -> by.topic().await(by.version())),
     HELD_BY_ALL(false, by -> by.checks().held(by.self(), by.written(), Ack.all())),
-    HELD_BY_MAJORITY(false, by -> by.checks().held(by.self(), by.written(), Ack.majority())),
+    HELD_BY_HOLDERS(false, by -> by.checks().held(by.self(), by.written(), Ack.holders())),
     HELD_BY_TWO(false, by -> by.checks().held(by.self(), by.written(), Ack.of(2))),
     HELD_BY_NOBODY(false, by -> by.checks().heldByNoMember(by.self(), by.version())),
     EXPLAIN(false, by -> by.checks().explained(by.self(), by.written())),

@@ -604,7 +604,7 @@ class StaleAfterTest {
         start(3);
         cluster.crash("n3");
         cluster.advance(ofMinutes(minutesSinceCrash));
-        List<List<Boolean>> ofPresentMembers = Stream.of(Ack.holders(), Ack.all(), Ack.majority())
+        List<List<Boolean>> ofPresentMembers = Stream.of(Ack.holders(), Ack.all())
                 .map(who -> watch(topics.get(0), who))
                 .toList();
         List<Boolean> ofTwo = watch(topics.get(0), Ack.of(2));

@@ -159,7 +159,7 @@ class NoFalseAlarmsTest {
                     .<CompletableFuture<?>>mapToObj(
                             many -> flags.converged(Ack.of(many)).next().toFuture())
                     .toList();
-            Stream.of(Ack.all(), Ack.holders(), Ack.majority())
+            Stream.of(Ack.all(), Ack.holders(), Ack.of(2))
                     .forEach(ack -> flags.converged(ack).subscribe(null, closed -> {}));
 
             flags.converged(Ack.holders()).take(2).then(node.leave()).block(Cluster.LIMIT);

@@ -43,7 +43,7 @@ final class ConvergedStorm {
 
     private static final String FILLER = "filler";
 
-    private static final List<String> ACKS = List.of("all", "holders", "holders", "majority");
+    private static final List<String> ACKS = List.of("all", "holders", "holders");
 
     /** The checks of this storm, each of which has to run. */
     enum Check {
@@ -396,14 +396,13 @@ final class ConvergedStorm {
             counted()
                     .filter(other -> !other.usesTopic && !ack.equals("holders"))
                     .forEach(other -> lacking.add(other.name + " lacks the topic"));
-            if (lacking.size()
-                    > (ack.equals("majority") ? node.topicNode.members().size() / 2 : 0)) {
+            if (!lacking.isEmpty()) {
                 fail(this + " has emitted, but " + lacking);
             }
             writesOf(last).stream()
                     .filter(write -> !shows(state, write) && !mayHaveLostOwner(node, write, pinnedAfterMillis))
                     .forEach(write -> fail(this + " has gone back before " + write));
-            if (ticks.size() == 1 && !ack.equals("majority")) {
+            if (ticks.size() == 1) {
                 steady.forEach(other -> checkBarrier(other, state));
             }
             ticks.add(++tick);

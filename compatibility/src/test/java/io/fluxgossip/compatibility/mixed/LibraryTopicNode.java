@@ -55,11 +55,7 @@ public final class LibraryTopicNode implements TopicNode {
     }
 
     private static Ack ack(String name) {
-        return switch (name) {
-            case "all" -> Ack.all();
-            case "holders" -> Ack.holders();
-            default -> Ack.majority();
-        };
+        return name.equals("all") ? Ack.all() : Ack.holders();
     }
 
     @Override

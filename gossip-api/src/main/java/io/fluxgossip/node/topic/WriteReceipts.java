@@ -113,7 +113,6 @@ public record WriteReceipts(
                             "write " + version + " is not held by " + ack + " after " + tookMillis + " ms: " + reason
                                     + "; the write itself stays");
         }
-        stateConfirmations.warnIfMajorityIsUnsafe(ack, progress.receipts().values());
         return result;
     }
 

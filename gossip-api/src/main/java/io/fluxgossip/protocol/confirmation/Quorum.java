@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 public record Quorum(IntUnaryOperator needed, boolean countsSelf, boolean holdersOnly, boolean orAlone) {
 
     public static final Quorum ALL = new Quorum(all -> all, true, false, false);
-    public static final Quorum MAJORITY = new Quorum(all -> all / 2 + 1, true, false, false);
     public static final Quorum HOLDERS = new Quorum(all -> all, true, true, false);
 
     /** All of the selected members, of which there must be one. */

@@ -68,7 +68,7 @@ final class ConfirmationChecker implements Checker {
         Ack ack = List.of(
                         Ack.all(),
                         Ack.holders(),
-                        Ack.majority(),
+                        Ack.of(world.plan.members() / 2 + 1),
                         Ack.of(2),
                         Ack.of(3),
                         Ack.holders().orAlone())
@@ -76,7 +76,8 @@ final class ConfirmationChecker implements Checker {
         // While JOINING, the calls "wait until the members are counted", and "Nodes that are still starting may not be
         // counted". A joining node lists no others.
         long listed = caller.isJoining() ? 1 : 1L + caller.node.currentMembers().size();
-        long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L, 1L).get(variant);
+        long needed =
+                List.of(listed, 1L, world.plan.members() / 2 + 1L, 2L, 3L, 1L).get(variant);
         boolean isEasy = world.calmFor() > 4_000 && holders.size() == members.size() && members.size() >= needed;
         Wait wait = new Wait(caller, Check.ACK_NEVER_ENDS, write, () -> false);
         waits.add(wait);

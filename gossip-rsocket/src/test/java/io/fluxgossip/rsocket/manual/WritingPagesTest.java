@@ -175,7 +175,7 @@ class WritingPagesTest extends PageExamples {
     }
 
     @Test
-    void subtractingOnAnotherNodeDoesNotResetAnExpiringCounter() {
+    void expiringCounterEndsAsAWhole() {
         // docs begin
         CounterTopic<String> running =
                 node.topic(TopicSpec.counter("running", Codec.utf8()).owned());
@@ -192,7 +192,9 @@ class WritingPagesTest extends PageExamples {
         assertThat(elsewhere.get("user-1")).isZero();
         pass(ofMinutes(55));
 
-        assertThat(elsewhere.get("user-1")).isEqualTo(-5);
+        assertThat(elsewhere.snapshot()).containsEntry("user-1", 0L);
+        pass(ofMinutes(6));
+        assertThat(elsewhere.size()).isZero();
         assertThat(running.get("shop")).isOne();
     }
 
