@@ -277,7 +277,7 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     }
 
     /**
-     * "A node's writes end an hour after its last write to that key or element." The item stays as long as the last
+     * "An element of a set, or one node's sibling, ends an hour after its last write." The item stays as long as the last
      * write that carries it.
      */
     @Override

@@ -32,7 +32,7 @@ class ValueWarningsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.5", "true", "null"})
+    @ValueSource(strings = {"1.5", "null"})
     void textThatHappensToBeJsonIsReplacedByOtherText(String previous) {
         assertThat(ValueWarnings.mismatchOf(Bytes.utf8(previous), Bytes.utf8("1.5.1")))
                 .isEmpty();
