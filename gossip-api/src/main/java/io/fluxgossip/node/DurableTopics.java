@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.node.health.HealthMonitor;
+import io.fluxgossip.node.journal.ClosedWriter;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.OpenedJournal;
@@ -71,7 +72,7 @@ final class DurableTopics {
      * The final state of the writer of each topic that this node has closed. Its last writes may still be in progress,
      * so reopening or dropping the topic has to wait for them.
      */
-    private final Map<String, JournalWriter.FinalState> closedWriters = new LinkedHashMap<>();
+    private final Map<String, ClosedWriter> closedWriters = new LinkedHashMap<>();
 
     private final boolean hasStoredEntries;
     private long nextFlushMillis;
@@ -154,12 +155,11 @@ final class DurableTopics {
 
     /** Starts a deletion as the last step of the topic's closed writer, so that the next writer waits for it. */
     private Mono<Void> afterLastWrites(String topic, Mono<Void> deletion) {
-        JournalWriter.FinalState last = closedWriters.getOrDefault(
-                topic, new JournalWriter.FinalState(0, 0, /* mayDelete= */ true, Mono.empty()));
+        ClosedWriter last =
+                closedWriters.getOrDefault(topic, new ClosedWriter(0, 0, /* mayDelete= */ true, Mono.empty()));
         Mono<Void> deleted = last.stored().onErrorComplete().then(deletion).cache();
         Mono<Void> ended = deleted.onErrorComplete();
-        JournalWriter.FinalState dropped =
-                new JournalWriter.FinalState(last.generation(), 0, last.mayDelete(), ended.then(last.stored()));
+        ClosedWriter dropped = new ClosedWriter(last.generation(), 0, last.mayDelete(), ended.then(last.stored()));
         closedWriters.put(topic, dropped);
         ended.subscribe(null, null, () -> loop.run(() -> closedWriters.remove(topic, dropped)));
         return deleted;
@@ -194,7 +194,7 @@ final class DurableTopics {
 
     private void awaitStored(String topic, OneTimeSignal stored) {
         JournalWriter writer = writers.get(topic);
-        JournalWriter.FinalState closedWriter = closedWriters.get(topic);
+        ClosedWriter closedWriter = closedWriters.get(topic);
         if (writer != null) {
             writer.awaitStored(stored);
         } else if (closedWriter != null) {
@@ -232,7 +232,7 @@ final class DurableTopics {
         Fsync fsync = config.fsync();
         if (fsync != null && storedTopics != null) {
             storedTopics.onTopicOpened(config.name());
-            JournalWriter.FinalState previousWriter = closedWriters.remove(config.name());
+            ClosedWriter previousWriter = closedWriters.remove(config.name());
             JournalWriter writer = new JournalWriter(
                     loop,
                     core,
@@ -298,7 +298,7 @@ final class DurableTopics {
         JournalWriter writer = writers.remove(topic);
         if (writer != null && storedTopics != null) {
             storedTopics.onTopicClosed(topic, lastOrigin, writer.newCursor(), core.recordMillis(loop.now()));
-            JournalWriter.FinalState end = writer.finish();
+            ClosedWriter end = writer.finish();
             closedWriters.put(topic, end);
             end.stored()
                     .thenReturn(true)
@@ -360,15 +360,13 @@ final class DurableTopics {
         if (journal == null) {
             return Mono.empty();
         }
-        Mono<List<JournalWriter.FinalState>> finishedWriters =
-                Mono.create(sink -> loop.run(() -> sink.success(finishAll())));
-        Flux<Void> written =
-                finishedWriters.flatMapMany(Flux::fromIterable).concatMapDelayError(JournalWriter.FinalState::stored);
+        Mono<List<ClosedWriter>> finishedWriters = Mono.create(sink -> loop.run(() -> sink.success(finishAll())));
+        Flux<Void> written = finishedWriters.flatMapMany(Flux::fromIterable).concatMapDelayError(ClosedWriter::stored);
         return journal.unlessHung(
                 Flux.concatDelayError(written, journal.close()).then());
     }
 
-    private List<JournalWriter.FinalState> finishAll() {
+    private List<ClosedWriter> finishAll() {
         assert loop.isWithin();
         writers.forEach((topic, writer) -> closedWriters.put(topic, writer.finish()));
         writers.clear();

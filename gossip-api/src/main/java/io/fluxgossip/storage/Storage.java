@@ -82,10 +82,16 @@ public interface Storage {
      * @param generation the records of one generation hold all of a topic, when the ones before it are forgotten
      * @param writtenMillis in cluster time, in milliseconds since the epoch: values with a time to live have
      *     aged since
+     * @param isCopy whether it is part of a copy that will replace the older generations. That is not stored
      */
-    record JournalRecord(long generation, long writtenMillis, Message.State state) {
+    record JournalRecord(long generation, long writtenMillis, Message.State state, boolean isCopy) {
         public JournalRecord {
             Objects.requireNonNull(state, "state");
+        }
+
+        /** Creates a record that is no part of a copy. */
+        public JournalRecord(long generation, long writtenMillis, Message.State state) {
+            this(generation, writtenMillis, state, false);
         }
 
         /** Returns the name of the topic. */

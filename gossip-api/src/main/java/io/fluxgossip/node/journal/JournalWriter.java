@@ -1,10 +1,13 @@
 package io.fluxgossip.node.journal;
 
-import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.node.journal.BatchTimer.Urgency;
+import io.fluxgossip.node.journal.Generations.Copy;
+import io.fluxgossip.node.journal.Generations.Generation;
+import io.fluxgossip.node.journal.JournalHealth.Fault;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.protocol.GossipCore;
@@ -14,7 +17,6 @@ import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storage.Storage;
 import io.micrometer.core.instrument.Timer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +24,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.util.Logger;
-import reactor.util.Loggers;
 
 /**
  * Writes the entries of one open durable topic to the node's journal, the log of records in its {@link Storage}. The
@@ -31,32 +31,20 @@ import reactor.util.Loggers;
  *
  * <p><b>Batches.</b> Updates are not queued. A {@link JournalCursor} knows what the journal lacks, and creates the next
  * <i>piece</i> from the replica when the previous one is stored. Each piece becomes one record. A <i>batch</i> is a
- * series of pieces up to one that is marked as the last, after which the journal lacks nothing. At most one batch
- * begins in each {@link Fsync#interval}. With {@link Fsync#eachWrite} a batch begins at once if a caller or a
- * confirmation waits for it, and otherwise at the next full second, so that all topics share one sync.
- *
- * <p><b>Generations.</b> Superseded entries make the journal grow, until the {@link RewritePolicy} calls for a
- * <i>rewrite</i>. A second cursor then copies all entries under the next <i>generation</i> number, alternating with
- * pieces of changes, which get the number after that. So no caller relies on an unfinished copy, and the storage may
- * delete it. A key that is written meanwhile can escape the copy, so the older generations are deleted only after the
- * next batch of changes.
+ * series of pieces up to one that is marked as the last, after which the journal lacks nothing. The {@link
+ * BatchTimer} begins the batches, and their records belong to {@link Generations}.
  *
  * <p><b>Failures.</b> After a failed append it is unknown what was stored. The waiting callers fail, new writes
  * are refused unless they make room, and after 5 s all entries are written as a new generation. A failed rewrite or
- * deletion is repeated. A storage that hangs counts as failing until it answers.
+ * deletion is repeated. A storage that hangs counts as failing until it answers ({@link JournalHealth}).
  */
 public final class JournalWriter {
-
-    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Pause after a failure of the storage. */
     static final long RETRY_MILLIS = 5_000;
 
     /** Number of intervals a journal may lag before writes are slowed down. */
     private static final int MAX_LAG_INTERVALS = 2;
-
-    /** Time between two batches of writes for which no caller waits, if callers wait for theirs. */
-    private static final long UNAWAITED_MILLIS = 1_000;
 
     private enum Phase {
         /** The writer of an earlier opening of the topic is not done. The records of the two must not mix. */
@@ -69,50 +57,19 @@ public final class JournalWriter {
         FINISHED
     }
 
-    /** The records with one number. */
-    private static final class Generation {
-        final long number;
-        long bytes;
-
-        /** Whether a batch has ended in it. Until then the storage may delete it after a failure. */
-        boolean hasWholeBatch;
-
-        Generation(long number) {
-            this.number = number;
-        }
-    }
-
-    /** The progress of a copy of all entries, which replaces the older generations when it is complete. */
-    private sealed interface Copy {
-
-        /** The stored generations contain the whole topic, and only changes are added. */
-        record None() implements Copy {}
-
-        /** The cursor of changes is new, after an opening or a failure, so its first batch is the copy. */
-        record InFirstBatch() implements Copy {}
-
-        /** A second cursor copies the entries into the generation before that of the changes. */
-        record Rewriting(Generation generation, JournalCursor cursor) implements Copy {}
-
-        /** That cursor has ended. The next batch of changes adds the keys that have escaped it. */
-        record Rewritten(Generation generation) implements Copy {}
-    }
-
     private final Loop loop;
     private final GossipCore core;
     private final WatchedJournal journal;
     private final String topic;
     private final Replica replica;
     private final Fsync fsync;
-    private final Consumer<Boolean> storageHealthListener;
-    private final RewritePolicy policy;
     private final RecordDates dates;
-
-    /**
-     * Completes when the journal keeps up again; null while it does. Until then writes are applied, but their results
-     * wait, which slows down a caller that waits for each result.
-     */
-    private volatile @Nullable OneTimeSignal backpressure;
+    private final JournalHealth health;
+    private final Rewrites rewrites;
+    private final BatchTimer timer;
+    private final Generations generations = new Generations();
+    private final BatchWaiters waiters = new BatchWaiters();
+    private final Backpressure backpressure = new Backpressure();
 
     private Phase phase = Phase.IDLE;
 
@@ -121,20 +78,6 @@ public final class JournalWriter {
 
     /** Creates the pieces with the changes that the journal lacks. */
     private JournalCursor changeCursor;
-
-    /** The generation that receives the changes. */
-    private Generation changes = new Generation(0);
-
-    private Copy copy = new Copy.InFirstBatch();
-
-    /** The size of the generations other than those of the changes and of a rewrite. */
-    private long otherBytes;
-
-    /** False if the journal could not be read completely, so that it may hold entries that the replica lacks. */
-    private boolean mayDelete = true;
-
-    /** The generation before which a deletion has failed; null unless it waits to be repeated. */
-    private @Nullable Generation undeletedBefore;
 
     private long lastAppendMillis;
 
@@ -150,41 +93,11 @@ public final class JournalWriter {
     /** Completes when the writer of an earlier opening of the topic is done. The records of the two must not mix. */
     private Mono<Void> previousWriterDone = Mono.empty();
 
-    /** The earliest time for the next piece of changes; 0 if it may be written at once. */
-    private long nextWriteMillis;
-
-    /** The time for which a timer is set; 0 if none is. */
-    private long timerMillis;
-
     /**
      * The fingerprint that the replica had at the end of the last batch. If the replica has another one, the journal
      * lacks changes. Null before the first batch, in the middle of a batch, and after a failure.
      */
     private @Nullable Fingerprint writtenFingerprint;
-
-    /** Time at which the journal was found to lack something; 0 again when a batch has been stored. */
-    private volatile long behindSinceMillis;
-
-    /** The failure of the storage, until the next batch is stored; null otherwise. */
-    private @Nullable Throwable failure;
-
-    /** The failure of the last rewrite, until a copy is stored; null otherwise. */
-    private @Nullable Throwable copyFailure;
-
-    /** The time at which a failed rewrite is repeated. */
-    private long nextCopyMillis;
-
-    /** What the listener has last received. */
-    private boolean wasHealthy = true;
-
-    /** The last answer of {@link Storage.Journal#hasRoom}. */
-    private boolean hasRoom = true;
-
-    /** The callers whose writes are stored when the piece that is being appended is stored. */
-    private List<OneTimeSignal> currentBatchWaiters = List.of();
-
-    /** The callers whose writes are not known to be in a piece yet. They wait for the next piece that ends a batch. */
-    private List<OneTimeSignal> nextBatchWaiters = new ArrayList<>();
 
     /**
      * Creates the writer of a topic that has just been opened. It assumes that the journal has nothing of the topic,
@@ -205,11 +118,13 @@ public final class JournalWriter {
         this.topic = config.name();
         this.replica = core.replica(topic);
         this.fsync = Objects.requireNonNull(config.fsync());
-        this.policy = new RewritePolicy(replica, allowance);
         this.dates = new RecordDates(loop, core);
-
+        this.health = new JournalHealth(loop.id(), topic, storageHealthListener, loop::requestStatusCheck);
+        OldRecords oldRecords = new OldRecords(loop, journal, topic, health);
+        this.rewrites =
+                new Rewrites(generations, health, new RewritePolicy(replica, allowance), dates, oldRecords, fsync);
+        this.timer = new BatchTimer(loop, this::writeIfDue);
         this.lastAppendMillis = loop.now();
-        this.storageHealthListener = storageHealthListener;
         this.changeCursor = attachCursor();
     }
 
@@ -226,12 +141,8 @@ public final class JournalWriter {
     /** Continues the generation from which the topic was restored, so that only later changes are written. */
     public void continueRestoredGeneration(JournalContent restored) {
         assert loop.isWithin();
-        changes = new Generation(restored.generation());
-        changes.bytes = restored.bytes();
-
-        copy = new Copy.None();
-        mayDelete = restored.isWhole();
-
+        generations.continueIn(restored.generation(), restored.bytes());
+        keepRecordsUnless(restored.isWhole());
         changeCursor.markAllStored();
         writtenFingerprint = replica.fingerprint();
     }
@@ -240,15 +151,19 @@ public final class JournalWriter {
      * Follows the writer of an earlier opening in this run of the node. When that is done, this one writes the whole
      * topic.
      */
-    public void startAfter(FinalState previous, @Nullable JournalContent restored) {
+    public void startAfter(ClosedWriter previous, @Nullable JournalContent restored) {
         assert loop.isWithin();
-        changes = new Generation(previous.generation + 1);
-        copy = new Copy.InFirstBatch();
-        otherBytes = previous.bytes;
-        mayDelete = previous.mayDelete && (restored == null || restored.isWhole());
+        generations.startAfter(previous.generation(), previous.bytes());
+        keepRecordsUnless(previous.mayDelete() && (restored == null || restored.isWhole()));
         phase = Phase.AWAITING_PREVIOUS_WRITER;
-        previousWriterDone = previous.stored.onErrorComplete();
+        previousWriterDone = previous.stored().onErrorComplete();
         previousWriterDone.subscribe(null, null, () -> loop.run(() -> resume(() -> {})));
+    }
+
+    private void keepRecordsUnless(boolean areAllRead) {
+        if (!areAllRead) {
+            health.begin(Fault.NOT_READ, new StorageException("not all records could be read"));
+        }
     }
 
     /** Ends a phase of waiting and takes the next step, unless this writer has finished meanwhile. */
@@ -269,11 +184,12 @@ public final class JournalWriter {
     /** Completes the signal when all writes so far are stored. Fails it if the storage fails, or is failing already. */
     public void awaitStored(OneTimeSignal stored) {
         assert loop.isWithin();
+        Throwable failure = health.causeOf(Fault.NOT_STORED);
         if (failure == null) {
-            nextBatchWaiters.add(stored);
+            waiters.add(stored);
             writeIfDue();
         } else {
-            stored.fail(notStoredError(failure));
+            stored.fail(health.notStoredError(failure));
         }
     }
 
@@ -282,24 +198,8 @@ public final class JournalWriter {
      */
     public void requireWorking() {
         assert loop.isWithin();
-        Throwable cause = failure == null ? copyFailure : failure;
-        if (cause != null || !checkRoom()) {
-            String problem = cause == null ? "no space is left on the disk" : StorageException.reasonOf(cause);
-            throw new StorageException(
-                    "nothing was written, since topic '" + topic + "' cannot be stored on this node: " + problem);
-        }
-    }
-
-    private boolean checkRoom() {
-        boolean hadRoom = hasRoom;
-        hasRoom = journal.hasRoom();
-        if (hasRoom != hadRoom) {
-            if (hadRoom) {
-                LOG.warn("{}: the disk is full, so topic '{}' accepts only deletes", loop.id(), topic);
-            }
-            reportHealth();
-        }
-        return hasRoom;
+        health.setFull(!journal.hasRoom());
+        health.requireRoomForValues();
     }
 
     /**
@@ -311,44 +211,25 @@ public final class JournalWriter {
         if (phase == Phase.FINISHED) {
             return;
         }
-        if (failure == null && isHeldUpByStorage()) {
+        if (!health.has(Fault.NOT_STORED) && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
-        if (!checkRoom()) {
-            measureExcess(); // Refused writes append nothing that would begin a rewrite.
+        health.setFull(!journal.hasRoom());
+        if (health.has(Fault.FULL)) {
+            rewrites.measure(loop.now()); // Refused writes append nothing that would begin a rewrite.
         }
-        totalBytes = journalBytes();
-        setBackpressure(needsBackpressure());
-        if (phase != Phase.IDLE || replica.slices().isRunning() || !hasPendingWork()) {
-            return;
-        }
-        long now = loop.now();
-        if (behindSinceMillis == 0) {
-            behindSinceMillis = now;
-        }
-        long dueMillis = dueMillis();
-        if (dueMillis <= now) {
+        totalBytes = generations.bytes();
+        backpressure.set(needsBackpressure());
+        if (phase == Phase.IDLE && !replica.slices().isRunning() && hasPendingWork() && timer.request(urgency())) {
             writeChanges();
-        } else if (timerMillis == 0 || dueMillis < timerMillis) {
-            timerMillis = dueMillis;
-            loop.schedule(() -> loop.storageSteps().submit(this::onTimer), dueMillis - now);
         }
     }
 
-    private void onTimer() {
-        timerMillis = 0;
-        writeIfDue();
-    }
-
-    private long dueMillis() {
-        boolean isAwaited = !nextBatchWaiters.isEmpty() || changeCursor.isDemanded();
-        if (isAwaited && failure == null) {
-            return 0;
+    private Urgency urgency() {
+        if ((waiters.awaitNextBatch() || changeCursor.isDemanded()) && !health.has(Fault.NOT_STORED)) {
+            return Urgency.AWAITED;
         }
-        boolean mayGather = fsync.isEachWrite() && isBatchEnded && copy instanceof Copy.None;
-        return mayGather
-                ? Math.max(nextWriteMillis, (behindSinceMillis / UNAWAITED_MILLIS + 1) * UNAWAITED_MILLIS)
-                : nextWriteMillis;
+        return fsync.isEachWrite() && isBatchEnded && !generations.isCopying() ? Urgency.GATHERED : Urgency.AFTER_PAUSE;
     }
 
     /** A storage may serve appends while another of its calls hangs, so the wait of this writer counts too. */
@@ -356,26 +237,6 @@ public final class JournalWriter {
         return (phase == Phase.APPENDING || phase == Phase.AWAITING_PREVIOUS_WRITER)
                 && loop.now() - lastAppendMillis >= WatchedJournal.HANG.toMillis()
                 && journal.isHung();
-    }
-
-    private long journalBytes() {
-        Generation rewrite = generationOfRewrite();
-        return otherBytes + changes.bytes + (rewrite == null ? 0 : rewrite.bytes);
-    }
-
-    private @Nullable Generation generationOfRewrite() {
-        if (copy instanceof Copy.Rewriting rewriting) {
-            return rewriting.generation;
-        }
-        return copy instanceof Copy.Rewritten rewritten ? rewritten.generation : null;
-    }
-
-    /** Returns the generation of the copy that the end of the current batch completes; null if there is none. */
-    private @Nullable Generation copyCompletedByBatch() {
-        if (copy instanceof Copy.Rewritten rewritten) {
-            return rewritten.generation;
-        }
-        return copy instanceof Copy.InFirstBatch ? changes : null;
     }
 
     /** Returns a new cursor that reads the whole replica, from which a closed topic can be opened again. */
@@ -390,62 +251,42 @@ public final class JournalWriter {
      */
     private boolean needsBackpressure() {
         boolean isLagging = lagMillis() > MAX_LAG_INTERVALS * fsync.interval().toMillis();
-        Generation rewrite = generationOfRewrite();
-        boolean isRewriteTooSlow = rewrite != null && policy.isOutrunBy(rewrite.bytes + changes.bytes);
-        boolean mayDelayWrites = failure == null && !fsync.isEachWrite();
-        return mayDelayWrites && (isLagging || isRewriteTooSlow);
+        boolean mayDelayWrites = !health.has(Fault.NOT_STORED) && !fsync.isEachWrite();
+        return mayDelayWrites && (isLagging || rewrites.isOutrun());
     }
 
     /** Completes when writes need not be slowed down; usually at once. Safe from any thread. */
     public Mono<Void> whenKeepingUp() {
-        OneTimeSignal signal = backpressure;
-        return signal == null ? Mono.empty() : signal.asMono().publishOn(loop.delivery());
-    }
-
-    private void setBackpressure(boolean isNeeded) {
-        OneTimeSignal signal = backpressure;
-        if (isNeeded && signal == null) {
-            backpressure = new OneTimeSignal();
-        } else if (!isNeeded && signal != null) {
-            backpressure = null;
-            signal.complete();
-        }
+        return backpressure.whenReleased(loop.delivery());
     }
 
     /** Returns whether a batch is needed, if only an empty one. */
     private boolean hasPendingWork() {
-        return !(copy instanceof Copy.None)
-                || failure != null
-                || isRewriteDue()
-                || !nextBatchWaiters.isEmpty()
+        return generations.isCopying()
+                || health.has(Fault.NOT_STORED)
+                || rewrites.isDue(loop.now())
+                || waiters.awaitNextBatch()
                 || changeCursor.isDemanded()
                 || changeCursor.hasPendingRemovals()
                 || changeCursor.lacksUnprovenRanges()
                 || !replica.fingerprint().equals(writtenFingerprint);
     }
 
-    private boolean isRewriteDue() {
-        return copyFailure == null
-                ? policy.isDue(loop.now()) || (copy instanceof Copy.None && dates.areTooEarly())
-                : copy instanceof Copy.None && loop.now() >= nextCopyMillis;
-    }
-
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
     private void writeChanges() {
-        nextWriteMillis = loop.now() + fsync.interval().toMillis();
+        timer.pauseFor(fsync.interval().toMillis());
         Fingerprint fingerprint = replica.fingerprint();
         State piece = changeCursor.next(loop.now());
         writtenFingerprint = piece.last() ? fingerprint : null;
         if (piece.last()) {
-            currentBatchWaiters = nextBatchWaiters;
-            nextBatchWaiters = new ArrayList<>();
+            waiters.onLastPieceCreated();
         }
-        boolean isSkipped = canSkip(piece) && !isRewriteDue(); // A rewrite begins only after a record.
+        boolean isSkipped = canSkip(piece) && !rewrites.isDue(loop.now()); // A rewrite begins only after a record.
         isBatchEnded = piece.last();
         if (isSkipped) {
             onChangesStored(piece);
         } else {
-            append(changes, piece, () -> onChangesStored(piece));
+            append(generations.changes(), piece, () -> onChangesStored(piece));
         }
     }
 
@@ -462,7 +303,8 @@ public final class JournalWriter {
         phase = Phase.APPENDING;
         lastAppendMillis = loop.now();
         long startNanos = System.nanoTime();
-        boolean forceToDisk = (fsync.isEachWrite() && generation.equals(changes)) || (fsync.forced() && piece.last());
+        boolean forceToDisk =
+                (fsync.isEachWrite() && generation.equals(generations.changes())) || (fsync.forced() && piece.last());
         Mono<Integer> stored = store(generation, piece, forceToDisk).cache();
         pendingAppend = stored;
         stored.doOnNext(size -> recordAppendTime(System.nanoTime() - startNanos))
@@ -484,27 +326,24 @@ public final class JournalWriter {
 
     /** Appends a piece, and emits the bytes that it takes. */
     private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
-        return journal.append(new Storage.JournalRecord(generation.number, dates.next(), piece), forceToDisk);
+        boolean isCopy = generations.isCopy(generation);
+        return journal.append(new Storage.JournalRecord(generation.number, dates.next(), piece, isCopy), forceToDisk);
     }
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
     private void onChangesStored(State piece) {
-        if (piece.last() || changes.hasWholeBatch) {
+        if (piece.last() || generations.changes().hasWholeBatch) {
             changeCursor.onPieceStored();
         }
-        List<OneTimeSignal> satisfied = currentBatchWaiters;
-        currentBatchWaiters = List.of();
+        List<OneTimeSignal> satisfied = waiters.removeCurrent();
         if (piece.last()) {
-            behindSinceMillis = 0;
-            failure = null;
+            timer.onBatchStored();
+            health.end(Fault.NOT_STORED);
             changeCursor.setWorking(true);
-            reportHealth();
-            Generation complete = copyCompletedByBatch();
-            if (complete != null) {
-                replaceOlderGenerations(complete);
-            }
+            health.report();
+            rewrites.onBatchStored();
         } else {
-            nextWriteMillis = 0;
+            timer.endPause();
         }
         advanceRewrite();
         satisfied.forEach(OneTimeSignal::complete);
@@ -520,148 +359,54 @@ public final class JournalWriter {
      * each piece of changes, so that the two kinds alternate.
      */
     private void advanceRewrite() {
-        measureExcess();
+        rewrites.measure(loop.now());
         // The storage may delete a generation in which no batch has ended, so the changes leave none behind.
-        if (isRewriteDue() && (isBatchEnded || changes.hasWholeBatch)) {
-            policy.returnLoan();
-            dates.onRewriteBegun();
-            otherBytes = journalBytes();
-            copy = new Copy.Rewriting(new Generation(changes.number + 1), changeCursor.newCursorFromStart());
-            changes = new Generation(changes.number + 2);
+        if (rewrites.isDue(loop.now()) && (isBatchEnded || generations.changes().hasWholeBatch)) {
+            rewrites.begin(changeCursor.newCursorFromStart());
         }
-        if (copy instanceof Copy.Rewriting rewriting && !replica.slices().isRunning()) {
-            State piece = rewriting.cursor.next(loop.now());
-            append(rewriting.generation, piece, () -> {
-                nextWriteMillis = 0;
+        if (generations.copy() instanceof Copy.Rewriting rewriting
+                && !replica.slices().isRunning()) {
+            State piece = rewriting.cursor().next(loop.now());
+            append(rewriting.generation(), piece, () -> {
+                timer.endPause();
                 if (piece.last()) {
-                    copy = new Copy.Rewritten(rewriting.generation);
+                    generations.onRewritten(rewriting.generation());
                 }
                 writeIfDue();
             });
         }
     }
 
-    private void measureExcess() {
-        if (copy instanceof Copy.None && mayDelete && undeletedBefore == null) {
-            // With another setting, a rewrite that does not fit would keep deletes from being stored too.
-            policy.onAppended(journalBytes(), /* needsRoom= */ !hasRoom && fsync.isEachWrite(), loop.now());
-        } else {
-            policy.returnLoan();
-        }
-    }
-
-    /** Deletes the generations before a copy, which together with the later ones contains the whole topic. */
-    private void replaceOlderGenerations(Generation complete) {
-        policy.onCopyStored(complete.bytes, complete.equals(changes) ? 0 : changes.bytes);
-        copy = new Copy.None();
-        copyFailure = null;
-        if (mayDelete) {
-            otherBytes = complete.equals(changes) ? 0 : complete.bytes;
-            deleteBefore(complete);
-        }
-    }
-
-    private void deleteBefore(Generation complete) {
-        journal.forget(topic, complete.number)
-                .subscribe(
-                        null,
-                        error -> loop.background().submit(() -> onNotDeleted(complete, error)),
-                        () -> loop.background().submit(() -> onDeleted(complete)));
-    }
-
-    private void onDeleted(Generation complete) {
-        if (undeletedBefore != null && undeletedBefore.number <= complete.number) {
-            undeletedBefore = null;
-            reportHealth();
-        }
-    }
-
-    private void onNotDeleted(Generation complete, Throwable cause) {
-        LOG.warn(
-                "{}: old records of topic '{}' cannot be deleted; retrying in {} ms: {}",
-                loop.id(),
-                topic,
-                RETRY_MILLIS,
-                StorageException.reasonOf(cause));
-        undeletedBefore = complete;
-        reportHealth();
-        loop.schedule(
-                () -> loop.background().submit(() -> {
-                    if (phase != Phase.FINISHED && complete.equals(undeletedBefore)) {
-                        deleteBefore(complete);
-                    }
-                }),
-                RETRY_MILLIS);
-    }
-
-    private void reportHealth() {
-        boolean isHealthy = failure == null && copyFailure == null && hasRoom && undeletedBefore == null && mayDelete;
-        if (phase != Phase.FINISHED) {
-            storageHealthListener.accept(isHealthy);
-        }
-        if (isHealthy != wasHealthy) {
-            wasHealthy = isHealthy;
-            loop.requestStatusCheck();
-        }
-    }
-
     /** If all changes are on the disk, a failed copy has lost nothing, and deletes can still be stored. */
     private void onNotStored(Generation generation, Throwable cause) {
-        if (generation.equals(changes) || !fsync.isEachWrite() || !isBatchEnded) {
+        if (generation.equals(generations.changes()) || !fsync.isEachWrite() || !isBatchEnded) {
             startOver(cause);
             return;
         }
-        copy = new Copy.None();
-        copyFailure = cause;
-        nextCopyMillis = loop.now() + RETRY_MILLIS;
-        LOG.warn(
-                "{}: a new copy of topic '{}' cannot be stored, so it accepts only deletes until an attempt in {} ms succeeds: {}",
-                loop.id(),
-                topic,
-                RETRY_MILLIS,
-                StorageException.reasonOf(cause));
-        reportHealth();
+        rewrites.onFailed(cause, loop.now());
         writeIfDue();
     }
 
     /** Handles a failed append: after a pause, a new cursor writes all entries again. */
     private void startOver(Throwable cause) {
-        otherBytes = journalBytes();
-        changes = new Generation(changes.number + 1);
-        copy = new Copy.InFirstBatch();
+        generations.startAfter(generations.changes().number, generations.bytes());
         writtenFingerprint = null;
         changeCursor = attachCursor();
-        nextWriteMillis = loop.now() + RETRY_MILLIS;
+        timer.pauseFor(RETRY_MILLIS);
         fail(cause, "until an attempt in " + RETRY_MILLIS + " ms succeeds");
         writeIfDue();
     }
 
     private void fail(Throwable cause, String outlook) {
-        LOG.warn(
-                "{}: topic '{}' cannot be stored, and accepts only deletes {}: {}",
-                loop.id(),
-                topic,
-                outlook,
-                StorageException.reasonOf(cause));
-        StorageException error = notStoredError(cause);
-        failure = cause;
         changeCursor.setWorking(false);
-        reportHealth();
-        removeAllWaiters().forEach(waiter -> waiter.fail(error));
-    }
-
-    private StorageException notStoredError(Throwable cause) {
-        return new StorageException(
-                "the write to topic '" + topic
-                        + "' was applied and is sent to other nodes, but could not be stored on this node: "
-                        + StorageException.reasonOf(cause),
-                cause);
+        health.onNotStored(cause, outlook);
+        StorageException error = health.notStoredError(cause);
+        waiters.removeAll().forEach(waiter -> waiter.fail(error));
     }
 
     /** Returns for how long the journal has lacked a change; 0 if it lacks none. Safe from any thread. */
     public long lagMillis() {
-        long since = behindSinceMillis;
-        return since == 0 ? 0 : loop.now() - since;
+        return timer.lagMillis();
     }
 
     /** Returns the size of all generations of the topic in the journal. Safe from any thread. */
@@ -670,28 +415,19 @@ public final class JournalWriter {
     }
 
     /**
-     * The state that remains of a writer whose topic is closed, for {@link #startAfter}. It does not refer to the
-     * replica, so that the entries can be released from memory.
-     *
-     * @param generation the generation of the last records
-     * @param bytes the size of all generations, without the records that were still to be stored
-     * @param mayDelete false if the journal may hold entries that the replica lacks
-     * @param stored completes when the last changes are stored, and fails if they cannot be
-     */
-    public record FinalState(long generation, long bytes, boolean mayDelete, Mono<Void> stored) {}
-
-    /**
      * Stores the remaining changes without waiting for the interval, and then completes the waiting callers. Called
      * when the topic accepts no more writes. A rewrite in progress is abandoned, and the older generations remain.
      */
-    public FinalState finish() {
+    public ClosedWriter finish() {
         assert loop.isWithin();
         phase = Phase.FINISHED;
-        policy.returnLoan();
-        setBackpressure(false);
-        List<OneTimeSignal> waiters = removeAllWaiters();
+        rewrites.close();
+        backpressure.set(false);
+        health.close();
+        List<OneTimeSignal> remaining = waiters.removeAll();
         boolean isWhole = !replica.slices().isRunning();
-        Generation replacing = mayDelete && otherBytes > 0 && isWhole ? copyCompletedByBatch() : null;
+        Generation replacing =
+                health.mayDelete() && generations.hasOlder() && isWhole ? generations.completedByBatch() : null;
         Sinks.Empty<Void> stored = Sinks.empty();
         previousWriterDone
                 .then(pendingAppend)
@@ -700,18 +436,18 @@ public final class JournalWriter {
                         replacing == null
                                 ? Mono.empty()
                                 : journal.forget(topic, replacing.number).onErrorComplete())
-                .onErrorMap(this::notStoredError)
+                .onErrorMap(health::notStoredError)
                 .subscribe(
                         null,
                         error -> {
-                            waiters.forEach(waiter -> waiter.fail(error));
+                            remaining.forEach(waiter -> waiter.fail(error));
                             stored.tryEmitError(error).orThrow();
                         },
                         () -> {
-                            waiters.forEach(OneTimeSignal::complete);
+                            remaining.forEach(OneTimeSignal::complete);
                             stored.tryEmitEmpty().orThrow();
                         });
-        return new FinalState(changes.number, journalBytes(), mayDelete, stored.asMono());
+        return new ClosedWriter(generations.changes().number, generations.bytes(), health.mayDelete(), stored.asMono());
     }
 
     /** Appends one piece of changes and forces it to the disk, and emits whether more pieces follow. */
@@ -722,15 +458,8 @@ public final class JournalWriter {
                     isBatchEnded = piece.last();
                     return isSkipped
                             ? Mono.just(false)
-                            : store(changes, piece, /* forceToDisk= */ true).thenReturn(!piece.last());
+                            : store(generations.changes(), piece, /* forceToDisk= */ true)
+                                    .thenReturn(!piece.last());
                 });
-    }
-
-    private List<OneTimeSignal> removeAllWaiters() {
-        List<OneTimeSignal> all = new ArrayList<>(currentBatchWaiters);
-        all.addAll(nextBatchWaiters);
-        currentBatchWaiters = List.of();
-        nextBatchWaiters = new ArrayList<>();
-        return all;
     }
 }
