@@ -24,7 +24,7 @@ final class CompactCopy implements AutoCloseable {
     private final MVStore store;
 
     /** Creates an empty copy that has the permissions, the group and the owner of the original. */
-    CompactCopy(Path path) throws IOException {
+    private CompactCopy(Path path) throws IOException {
         original = path.toRealPath();
         copy = pathOf(original);
         Files.deleteIfExists(copy);
@@ -39,6 +39,20 @@ final class CompactCopy implements AutoCloseable {
         } catch (IOException | RuntimeException failure) {
             Files.deleteIfExists(copy);
             throw failure;
+        }
+    }
+
+    /** Closes a store, and gives its path to a copy. After a failure the file remains as it was. */
+    static void replace(Path path, MVStore store) throws IOException {
+        try (CompactCopy copy = new CompactCopy(path)) {
+            Owner.map(copy.store).putAll(Owner.map(store));
+            Owner.map(copy.store).put(Verification.COPIED, String.valueOf(Generation.countRecords(store)));
+            Generation.allOf(store)
+                    .forEach(generation ->
+                            generation.recordsIn(store).forEach(generation.recordsIn(copy.store)::append));
+            copy.finish();
+            store.close();
+            copy.replaceOriginal();
         }
     }
 
@@ -61,18 +75,14 @@ final class CompactCopy implements AutoCloseable {
         }
     }
 
-    MVStore store() {
-        return store;
-    }
-
     /** Writes the copy to the disk completely. */
-    void finish() {
+    private void finish() {
         store.commit();
         store.sync();
         store.close();
     }
 
-    void replaceOriginal() throws IOException {
+    private void replaceOriginal() throws IOException {
         Files.move(copy, original, StandardCopyOption.ATOMIC_MOVE);
         forceDirectoryOf(original);
     }

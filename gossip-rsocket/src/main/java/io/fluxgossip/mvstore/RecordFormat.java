@@ -21,6 +21,12 @@ final class RecordFormat {
 
     private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
 
+    /**
+     * MVStore writes the last page of a map again when a record is appended. A larger record than this is therefore
+     * followed by a <i>spacer</i>, an empty record that takes that page.
+     */
+    private static final int LARGE_RECORD_BYTES = 8 << 10;
+
     private RecordFormat() {}
 
     static byte[] write(Storage.JournalRecord next) {
@@ -34,6 +40,10 @@ final class RecordFormat {
         ByteBuffer head = ByteBuffer.wrap(bytes).putLong(Integer.BYTES, next.writtenMillis());
         head.putInt(0, checksum(bytes));
         return bytes;
+    }
+
+    static boolean needsSpacer(byte[] record) {
+        return record.length > LARGE_RECORD_BYTES;
     }
 
     /** Returns a record that changes nothing when it is applied. */

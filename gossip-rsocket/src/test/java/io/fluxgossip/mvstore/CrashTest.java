@@ -156,7 +156,7 @@ class CrashTest implements RecordingFiles.Listener {
         Map<String, Integer> lost = new TreeMap<>(promised);
         String name = "file " + files + ", " + crash;
         try (JournalFile journal =
-                JournalFile.open(Files.write(directory.resolve("n1.mv"), content), "simulated", "n1")) {
+                JournalOpening.forTool(Files.write(directory.resolve("n1.mv"), content), "simulated", "n1")) {
             for (Storage.Entry stored : journal.records()) {
                 stored.record().state().delta().runs().stream()
                         .flatMap(run -> run.entries().stream())

@@ -11,8 +11,8 @@ record InlineStorage(Path directory) implements Storage {
 
     @Override
     public Mono<Journal> open(String cluster, NodeId node) {
-        return Mono.fromSupplier(() ->
-                new InlineJournal(JournalFile.open(directory.resolve(node.name() + ".mv"), cluster, node.name())));
+        return Mono.fromSupplier(() -> new InlineJournal(
+                JournalOpening.forTool(directory.resolve(node.name() + ".mv"), cluster, node.name())));
     }
 
     private record InlineJournal(JournalFile file) implements Journal {

@@ -94,7 +94,7 @@ class MvStorageTest {
         List<Storage.JournalRecord> whole = List.of(journalRecord("t", 1, 0), journalRecord("t", 3, 1));
         whole.forEach(next -> await(journal.append(next, false)));
         State piece = new State("t", whole.getFirst().state().delta(), Delta.EMPTY, /* last= */ false);
-        await(journal.append(new Storage.JournalRecord(2, 1_002, piece), true));
+        await(journal.append(new Storage.JournalRecord(2, 1_002, piece, /* isCopy= */ true), true));
         journal.close().block(LIMIT);
 
         Storage.Journal reopened = open();
@@ -113,7 +113,7 @@ class MvStorageTest {
         journal.close().block(LIMIT);
 
         Storage.Journal next = await(MvStorage.in(afterCrash).open("shop", NODE));
-        await(next.append(new Storage.JournalRecord(5, 1_003, piece), true));
+        await(next.append(new Storage.JournalRecord(5, 1_003, piece, /* isCopy= */ true), true));
         next.close().block(LIMIT);
 
         Storage.Journal last = await(MvStorage.in(afterCrash).open("shop", NODE));

@@ -47,7 +47,7 @@ class TornWriteTest {
     }
 
     private JournalFile open() {
-        return JournalFile.open(file, "shop", "n1");
+        return JournalOpening.forTool(file, "shop", "n1");
     }
 
     @BeforeEach
