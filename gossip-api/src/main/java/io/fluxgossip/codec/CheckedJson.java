@@ -129,6 +129,14 @@ public final class CheckedJson<T> {
         return JsonTree.includes(before, after) && JsonTree.includes(after, before);
     }
 
+    /** Returns whether a key that was decoded from these bytes is written with the same properties, at any depth. */
+    public boolean writesTheNamesOf(Bytes stored, T key) {
+        Set<String> names = format.trees().namesIn(stored.toArray());
+        return Stream.concat(
+                        Stream.of(format.write(key), valueFormat().write(key)), format.otherEncodingsOf(key).stream())
+                .anyMatch(own -> format.trees().namesIn(own).equals(names));
+    }
+
     private JsonFormat<T> valueFormat() {
         return isStrict ? format : format.withKotlinModule();
     }

@@ -216,6 +216,14 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
     public byte[] write(T object, BiConsumer<String, @Nullable Object> sources) {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         try (JsonGenerator out = new JsonGeneratorDelegate(mapper.createGenerator(json), false) {
+            // An unwrapped object would take the place of its owner.
+            @Override
+            public void assignCurrentValue(Object value) {
+                if (currentValue() == null) {
+                    super.assignCurrentValue(value);
+                }
+            }
+
             @Override
             public void writeEndObject() throws IOException {
                 sources.accept(getOutputContext().getParent().pathAsPointer().toString(), currentValue());

@@ -74,6 +74,14 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
         private static final long serialVersionUID = 1;
 
         @Override
+        public @Nullable Object findNamingStrategy(MapperConfig<?> config, AnnotatedClass annotated) {
+            Object own = super.findNamingStrategy(config, annotated);
+            return own != null
+                    ? own
+                    : NamingOfJackson2.of(annotated.getRawType()).orElse(null);
+        }
+
+        @Override
         public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated annotated) {
             List<PropertyName> declared = super.findPropertyAliases(config, annotated);
             if (declared != null || !(annotated instanceof AnnotatedMember member) || member.getMember() == null) {
@@ -165,6 +173,14 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
     public byte[] write(T object, BiConsumer<String, @Nullable Object> sources) {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         try (JsonGenerator out = new JsonGeneratorDelegate(mapper.createGenerator(json), false) {
+            // An unwrapped object would take the place of its owner.
+            @Override
+            public void assignCurrentValue(Object value) {
+                if (currentValue() == null) {
+                    super.assignCurrentValue(value);
+                }
+            }
+
             @Override
             public JsonGenerator writeEndObject() {
                 sources.accept(streamWriteContext().getParent().pathAsPointer().toString(), currentValue());

@@ -67,6 +67,12 @@ public record JsonTree(TokenStreamFactory syntax) {
         return read(document, Map.of(), (_, _) -> {});
     }
 
+    Set<String> namesIn(byte[] document) {
+        return allObjectsOf(read(document))
+                .flatMap(object -> object.values.keySet().stream())
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the tree of a value, with the classes of its parts. */
     @SuppressWarnings("ReferenceEquality")
     <T> Written of(JsonFormat<T> format, T value) {

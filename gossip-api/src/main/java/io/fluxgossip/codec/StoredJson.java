@@ -61,8 +61,11 @@ public final class StoredJson {
                 String property = read.type() == null || read.values().containsKey(name)
                         ? name
                         : namesByClass
-                                .computeIfAbsent(read.type(), format::namesOf)
+                                .computeIfAbsent(read.type(), this::namesOf)
                                 .get(name);
+                if (isTypeName(read, name) && !value.equals(read.values().get(name))) {
+                    throw unknownSubtype(read);
+                }
                 if (property == null) {
                     read.unknown().put(name, value);
                 } else {
@@ -70,8 +73,35 @@ public final class StoredJson {
                 }
             });
         } else if (stored instanceof Elements all && known instanceof Elements read) {
+            if (read.values().size() == 2
+                    && read.values().getLast() instanceof Properties wrapped
+                    && read.values().getFirst() instanceof String typeName
+                    && JsonLayout.isFallback(wrapped.type())
+                    && !all.values().contains(typeName)) {
+                throw unknownSubtype(wrapped);
+            }
             attachToElements(all.values(), read);
         }
+    }
+
+    private Map<String, String> namesOf(Class<?> type) {
+        Map<String, String> names = new HashMap<>();
+        JsonLayout.unwrappedIn(type).forEach(unwrapped -> names.putAll(format.namesOf(unwrapped)));
+        names.putAll(format.namesOf(type));
+        return names;
+    }
+
+    /** Returns whether a fallback writes a text that is none of its properties. */
+    private boolean isTypeName(Properties part, String name) {
+        return part.type() != null
+                && part.values().get(name) instanceof String
+                && !namesByClass.computeIfAbsent(part.type(), this::namesOf).containsKey(name)
+                && JsonLayout.isFallback(part.type());
+    }
+
+    private static UnfitValueException unknownSubtype(Properties fallback) {
+        return UnknownProperties.refusal(
+                fallback, "stands for a subtype which this version does not know. Use put to replace the value");
     }
 
     /** A set or a constructor may reorder elements, and drop those that are equal to this version. */

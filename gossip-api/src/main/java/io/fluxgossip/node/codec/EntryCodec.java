@@ -308,11 +308,24 @@ public final class EntryCodec<K, V> {
 
     private Optional<CodecException> tryDecode(Bytes key, Codec<?> values, Bytes value) {
         try {
-            decode("key", parts.keys(), key, key);
-            decode("value", values, value, key);
+            requireFindable("key", parts.keys(), key, key);
+            if (parts.values() instanceof MergedCodecs.Elements<?>) {
+                requireFindable("element", values, value, key);
+            } else {
+                decode("value", values, value, key);
+            }
             return Optional.empty();
         } catch (CodecException unreadable) {
             return Optional.of(unreadable);
+        }
+    }
+
+    /** Keys and elements are identified by their bytes, so a class with other properties would miss the stored ones. */
+    private <T> void requireFindable(String role, Codec<T> codec, Bytes stored, Bytes key) {
+        T decoded = decode(role, codec, stored, key);
+        if (codec instanceof Codecs.Json<T> json && !json.json().writesTheNamesOf(stored, decoded)) {
+            String reason = "a stored " + role + " of topic '" + topic + "' has other properties than " + codec;
+            throw new CodecException(reason, new IllegalStateException(reason));
         }
     }
 

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.google.protobuf.Timestamp;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
@@ -294,15 +291,6 @@ class CodecsPageTest extends PageExamples {
                             line -> assertThat(line).contains("Session differs in 'attributes'"),
                             line -> assertThat(line).contains("Visit differs in 'sessions.attributes'"));
         }
-    }
-
-    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-    private record Name(
-            String firstName, @JsonProperty("last_name") String lastName) {}
-
-    @Test
-    void namingOfJackson2IsIgnoredBesideJackson3() {
-        assertThat(Codec.json(Name.class).encode(new Name("a", "b")).toUtf8()).contains("firstName", "last_name");
     }
 
     /** Spring lists the methods of each bean, and those of a codec name classes of Jackson 3. */

@@ -1,0 +1,173 @@
+package io.fluxgossip.codec;
+
+import static java.time.Duration.ofMinutes;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.CodecException;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Versions of an application with different classes share a topic. */
+class JsonDeploymentsTest {
+
+    /** Returns the stored text after an update by a version with this class. */
+    private static <T> String afterUpdate(String stored, Class<T> type, UnaryOperator<T> change) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> texts = cluster.node("n1").topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+            Topic<String, T> objects = cluster.node("n2").topic(TopicSpec.of("t", Codec.utf8(), Codec.json(type)));
+            cluster.await(texts.put("k", stored.replace('\'', '"')));
+            cluster.runUntilConverged();
+            cluster.await(objects.update("k", old -> change.apply(requireNonNull(old))));
+            cluster.runUntilConverged();
+            return String.valueOf(texts.get("k")).replace('"', '\'');
+        }
+    }
+
+    private static <T> void assertRefused(String stored, Class<T> type, UnaryOperator<T> change) {
+        assertThatThrownBy(() -> afterUpdate(stored, type, change))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("this version does not know");
+    }
+
+    record Line(int id, String article) {}
+
+    record Order(int id, List<Line> lines) {}
+
+    record Customer(List<Order> orders) {}
+
+    @Test
+    void lineOfANewOrderInheritsNothingFromTheRemovedOrder() {
+        String stored = "{'orders':[{'id':17,'lines':[{'id':1,'article':'tea','refunded':true}]}]}";
+        Customer next = new Customer(List.of(new Order(18, List.of(new Line(1, "kettle")))));
+
+        assertThat(afterUpdate(stored, Customer.class, _ -> next))
+                .contains("kettle")
+                .doesNotContain("refunded");
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, defaultImpl = Other.class)
+    sealed interface ByProperty {}
+
+    record Other() implements ByProperty {}
+
+    @JsonTypeInfo(
+            use = JsonTypeInfo.Id.SIMPLE_NAME,
+            include = JsonTypeInfo.As.WRAPPER_ARRAY,
+            defaultImpl = InArray.class)
+    sealed interface ByArray {}
+
+    record InArray() implements ByArray {}
+
+    @JsonTypeInfo(
+            use = JsonTypeInfo.Id.SIMPLE_NAME,
+            include = JsonTypeInfo.As.WRAPPER_OBJECT,
+            defaultImpl = InObject.class)
+    sealed interface ByObject {}
+
+    record InObject() implements ByObject {}
+
+    record Payments(String note, ByProperty first, ByArray second, ByObject third) {
+        Payments withNote() {
+            return new Payments("paid", first, second, third);
+        }
+    }
+
+    @Test
+    void updateFailsBesideASubtypeThatIsReadAsTheFallback() {
+        assertRefused("{'first':{'@type':'Voucher','code':'x'}}", Payments.class, Payments::withNote);
+        assertRefused("{'first':{'@type':'Cash'}}", Payments.class, Payments::withNote);
+        assertRefused("{'second':['Voucher',{'code':'x'}]}", Payments.class, Payments::withNote);
+        assertThatThrownBy(() -> afterUpdate("{'third':{'Voucher':{'code':'x'}}}", Payments.class, Payments::withNote))
+                .hasMessageContainingAll("nothing was written", "'third'");
+    }
+
+    @Test
+    void fallbackThatIsStoredUnderItsOwnNameOrNoneKeepsItsProperties() {
+        for (String part : List.of(
+                "'first':{'@type':'Other','code':'x'}",
+                "'first':{'code':'x'}",
+                "'second':['InArray',{'code':'x'}]",
+                "'third':{'InObject':{'code':'x'}}")) {
+            assertThat(afterUpdate("{" + part + "}", Payments.class, Payments::withNote))
+                    .contains("paid", "'code':'x'");
+        }
+    }
+
+    @JsonIgnoreProperties("zip")
+    record Address(String street) {}
+
+    @JsonIgnoreProperties("password")
+    record User(String name, @JsonUnwrapped Address address) {}
+
+    @Test
+    void ownerOfAnUnwrappedObjectDropsWhatEitherIgnores() {
+        String stored = "{'name':'a','password':'secret','street':'Hill Road','zip':'1','flat':'7b'}";
+
+        assertThat(afterUpdate(stored, User.class, user -> new User("b", user.address())))
+                .isEqualTo("{'name':'b','street':'Hill Road','flat':'7b'}");
+        assertRefused(stored, User.class, user -> new User(user.name(), new Address("Sea Lane")));
+    }
+
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+    record Renamed(String firstName) {}
+
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+    record NamedByHand(
+            String title, @JsonProperty("last_name") String lastName) {}
+
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+    @tools.jackson.databind.annotation.JsonNaming(
+            tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+    record NamedForBoth(String firstName) {}
+
+    @Test
+    void namingOfJackson2IsRefusedWhereJackson3WouldUseAnotherName() {
+        assertThatThrownBy(() -> afterUpdate("{'first_name':'a'}", Renamed.class, name -> name))
+                .hasStackTraceContaining("@tools.jackson.databind.annotation.JsonNaming");
+        assertThatThrownBy(() -> Codec.json(Renamed.class).encode(new Renamed("a")))
+                .hasMessageContaining("@tools.jackson.databind.annotation.JsonNaming");
+
+        assertThat(Codec.json(NamedByHand.class)
+                        .encode(new NamedByHand("a", "b"))
+                        .toUtf8())
+                .contains("title", "last_name");
+        assertThat(Codec.json(NamedForBoth.class).encode(new NamedForBoth("a")).toUtf8())
+                .contains("first_name");
+    }
+
+    record Key(String user) {}
+
+    record LongerKey(String user, String device) {}
+
+    @Test
+    void nodeWhoseKeysHaveAnotherPropertyStaysUnready() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            TopicSpec<Key, String> bans = TopicSpec.of("bans", Codec.json(Key.class), Codec.utf8());
+            cluster.await(cluster.topics(bans).getFirst().putAll(Map.of(new Key("a"), "x", new Key("b"), "x")));
+
+            var same = cluster.add("same").topic(bans).ready().toFuture();
+            var longer = cluster.add("longer")
+                    .topic(TopicSpec.of("bans", Codec.json(LongerKey.class), Codec.utf8()))
+                    .ready()
+                    .toFuture();
+            cluster.advance(ofMinutes(1));
+
+            assertThat(same).isCompleted();
+            assertThat(longer).isNotDone();
+        }
+    }
+}
