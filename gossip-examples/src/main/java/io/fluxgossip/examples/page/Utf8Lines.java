@@ -5,7 +5,7 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +15,20 @@ public final class Utf8Lines {
     /** Some editors write this at the start of a file. It is skipped. */
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /** Yields one character for each byte, so that each line is decoded by itself. */
-    private final BufferedReader bytes;
+    /** Stands for malformed bytes. It is half of a surrogate pair, which valid UTF-8 never yields alone. */
+    private static final char MALFORMED = Character.MIN_LOW_SURROGATE;
+
+    private final BufferedReader text;
 
     private int number;
 
     public Utf8Lines(InputStream in) {
-        bytes = new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1));
+        text = new BufferedReader(new InputStreamReader(
+                in,
+                StandardCharsets.UTF_8
+                        .newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPLACE)
+                        .replaceWith(String.valueOf(MALFORMED))));
     }
 
     /**
@@ -30,20 +37,15 @@ public final class Utf8Lines {
      * @throws CharConversionException that names the line, if it is not UTF-8
      */
     public @Nullable String next() throws IOException {
-        String raw = bytes.readLine();
-        if (raw == null) {
+        String line = text.readLine();
+        if (line == null) {
             return null;
         }
         number++;
-        try {
-            String line = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(StandardCharsets.ISO_8859_1.encode(raw))
-                    .toString();
-            return number == 1 && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
-        } catch (CharacterCodingException malformed) {
+        if (line.codePoints().anyMatch(point -> point == MALFORMED)) {
             throw new CharConversionException("line " + number + " is not valid UTF-8");
         }
+        return number == 1 && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
     }
 
     /** Returns the number of the line that was read last, beginning with 1. */

@@ -25,6 +25,8 @@ final class Pem {
 
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]+)-----END \\1-----");
 
+    private static final String FORMAT = "PEM format, which is ASCII or UTF-8, not UTF-16";
+
     /** Tags of ASN.1 types in DER. */
     private static final int INTEGER = 0x02;
 
@@ -56,7 +58,7 @@ final class Pem {
             throw new IllegalArgumentException(file + " holds a broken certificate: " + broken.getMessage(), broken);
         }
         if (found.isEmpty()) {
-            throw new IllegalArgumentException(file + " holds no certificate in PEM format");
+            throw new IllegalArgumentException(file + " holds no certificate in " + FORMAT);
         }
         return found;
     }
@@ -71,7 +73,7 @@ final class Pem {
                     + " it with: openssl pkey -in FILE -out NEW_FILE");
         }
         if (block == null) {
-            throw new IllegalArgumentException(file + " holds no private key in PEM format; convert a DER file with"
+            throw new IllegalArgumentException(file + " holds no private key in " + FORMAT + "; convert a DER file with"
                     + " 'openssl pkey -inform DER', or read a key store with Tls.keyStore");
         }
         try {
@@ -95,11 +97,7 @@ final class Pem {
 
     private static String read(Path file) {
         try {
-            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-            if (!text.contains("BEGIN") && text.contains("B\0E\0G\0I\0N")) {
-                throw new IllegalArgumentException(file + " is encoded in UTF-16; save it as ASCII or UTF-8");
-            }
-            return text;
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(
                     file + " cannot be read (" + unreadable.getClass().getSimpleName() + ")", unreadable);

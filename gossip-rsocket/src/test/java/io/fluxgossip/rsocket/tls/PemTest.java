@@ -117,9 +117,9 @@ class PemTest {
         Path good = file("good.pem", both);
         Path wide = Files.writeString(folder.resolve("wide.pem"), both, charset);
 
-        String message = wide + " is encoded in UTF-16; save it as ASCII or UTF-8";
-        assertThatThrownBy(() -> Pem.credentials(good, wide, good)).hasMessage(message);
-        assertThatThrownBy(() -> Pem.credentials(wide, good, good)).hasMessage(message);
+        String message = "which is ASCII or UTF-8, not UTF-16";
+        assertThatThrownBy(() -> Pem.credentials(good, wide, good)).hasMessageContainingAll(wide.toString(), message);
+        assertThatThrownBy(() -> Pem.credentials(wide, good, good)).hasMessageContainingAll(wide.toString(), message);
     }
 
     @Test
