@@ -162,6 +162,7 @@ final class NodeCommand implements Callable<Integer> {
         Watch watch = new Watch(watched.toList(), ObservedNetwork.unknown(), meters);
         watch.add(node);
         Optional<Recorder> recorder = recording.begin(watch);
+        recorder.ifPresent(open -> Runtime.getRuntime().addShutdownHook(new Thread(open::close, "recording")));
         Optional<PageServer> page = http.map(address -> page(address, watch));
         converse(node, specs, eventSpecs, page);
         page.ifPresent(PageServer::close);

@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,6 +27,8 @@ public final class Recorder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration POLL_INTERVAL = Duration.ofMillis(700);
+
+    private static final Duration LAST_FRAME_LIMIT = Duration.ofSeconds(2);
 
     /** Size limit of a recording. Thirty busy nodes reach it in about an hour and a half. */
     private static final long MAX_CHARACTERS = 40_000_000;
@@ -79,7 +82,7 @@ public final class Recorder implements AutoCloseable {
             if (characters > MAX_CHARACTERS) {
                 write(new Event.Full(now()));
                 LOG.warn("{} is full: later events are not recorded", file);
-                close();
+                closeFile();
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -93,8 +96,20 @@ public final class Recorder implements AutoCloseable {
         out.write('\n');
     }
 
+    /** Records what has happened since the last frame, and closes the file. It blocks. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        try {
+            watch.look(false)
+                    .timeout(LAST_FRAME_LIMIT, Mono.empty())
+                    .blockOptional()
+                    .ifPresent(this::note);
+        } finally {
+            closeFile();
+        }
+    }
+
+    private synchronized void closeFile() {
         closed = true;
         polling.dispose();
         try {
