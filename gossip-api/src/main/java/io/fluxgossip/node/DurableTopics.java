@@ -3,6 +3,7 @@ package io.fluxgossip.node;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.node.health.HealthMonitor;
@@ -20,6 +21,7 @@ import io.fluxgossip.node.pipeline.JournalBarrier;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.storage.Storage;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +53,8 @@ final class DurableTopics {
     /** Shortest time between two visits of all writers, so that opening many topics does not visit them for each. */
     private static final long FLUSH_PAUSE_MILLIS = 100;
 
+    private static final Duration SWITCHES_INTERVAL = Duration.ofSeconds(1);
+
     private final SharedAllowance allowance = new SharedAllowance(this::topicCount);
     private final Loop loop;
     private final GossipCore core;
@@ -75,6 +79,7 @@ final class DurableTopics {
     private final Map<String, ClosedWriter> closedWriters = new LinkedHashMap<>();
 
     private final boolean hasStoredEntries;
+    private final @Nullable JournalContent storedSwitches;
     private long nextFlushMillis;
 
     /** How the journal has lost records; null if it has not, or all open topics have been refilled since. */
@@ -96,6 +101,7 @@ final class DurableTopics {
         this.meters = meters;
         Storage.Journal opened = contents.journal();
         this.hasStoredEntries = contents.hasEntries();
+        this.storedSwitches = contents.switches();
         this.loss = opened == null ? null : opened.loss().orElse(null);
         this.journal = opened == null ? null : new WatchedJournal(opened, loop);
         this.storedTopics =
@@ -333,9 +339,35 @@ final class DurableTopics {
     /** Lets every writer write what is due, since a topic can also change without an update. */
     void flushAll() {
         assert loop.isWithin();
+        beginStoringSwitches();
         if (!writers.isEmpty() && loop.now() >= nextFlushMillis) {
             nextFlushMillis = loop.now() + FLUSH_PAUSE_MILLIS;
             writers.values().forEach(JournalWriter::writeIfDue);
+        }
+    }
+
+    /**
+     * Gives the built-in topic of modes a writer once it has a switch, or had one. The first batch is a whole copy,
+     * since the topic has been open before. Nothing waits for these records, so a switch works on a full disk too.
+     */
+    private void beginStoringSwitches() {
+        if (journal == null || writers.containsKey(Rights.MODES) || closedWriters.containsKey(Rights.MODES)) {
+            return;
+        }
+        if (storedSwitches != null || core.replica(Rights.MODES).entryCount() > 0) {
+            TopicConfig config = TopicConfig.of(Rights.MODES).withFsync(Fsync.every(SWITCHES_INTERVAL));
+            JournalWriter writer = new JournalWriter(
+                    loop, core, journal, config, allowance, isStored -> reportHealth(Rights.MODES, isStored));
+            if (storedSwitches != null) {
+                writer.startAfter(
+                        new ClosedWriter(
+                                storedSwitches.generation(),
+                                storedSwitches.bytes(),
+                                /* mayDelete= */ true,
+                                Mono.empty()),
+                        storedSwitches);
+            }
+            writers.put(Rights.MODES, writer);
         }
     }
 
@@ -368,6 +400,7 @@ final class DurableTopics {
 
     private List<ClosedWriter> finishAll() {
         assert loop.isWithin();
+        beginStoringSwitches();
         writers.forEach((topic, writer) -> closedWriters.put(topic, writer.finish()));
         writers.clear();
         if (storedTopics != null) {

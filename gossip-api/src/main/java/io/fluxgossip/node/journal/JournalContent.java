@@ -107,6 +107,10 @@ public final class JournalContent {
         return reader.replica();
     }
 
+    public JournalReader reader() {
+        return reader;
+    }
+
     /** Sets the limits of the topic. Called just before the topic is opened. */
     public void prepareForOpening(Limits limits) {
         reader.setLimits(limits);

@@ -39,6 +39,8 @@ public final class OpenedJournal {
     private final Map<String, JournalContent> contentByTopic = new ConcurrentHashMap<>();
     private final Set<String> leftOnDisk = ConcurrentHashMap.newKeySet();
 
+    private @Nullable JournalContent switches;
+
     /** The heap that further entries may take. */
     private long roomBytes;
 
@@ -106,6 +108,11 @@ public final class OpenedJournal {
 
     private void apply(Storage.Entry entry, NodeId node) {
         String topic = entry.record().topic();
+        if (topic.equals(Rights.MODES)) {
+            switches = switches == null ? new JournalContent(topic, node) : switches;
+            switches.applyRecord(entry);
+            return;
+        }
         if (leftOnDisk.contains(topic)) {
             return;
         }
@@ -123,9 +130,13 @@ public final class OpenedJournal {
     /** Returns whether the disk holds entries of the application. Call it before the topics are taken over. */
     public boolean hasEntries() {
         return !leftOnDisk.isEmpty()
-                || contentByTopic.entrySet().stream()
-                        .anyMatch(topic -> !topic.getKey().equals(Rights.MODES)
-                                && topic.getValue().replica().entryCount() > 0);
+                || contentByTopic.values().stream()
+                        .anyMatch(content -> content.replica().entryCount() > 0);
+    }
+
+    /** Returns the built-in topic of modes; null if the journal has no switch. */
+    public @Nullable JournalContent switches() {
+        return switches;
     }
 
     /** Returns the topics that did not fit into the heap. */
