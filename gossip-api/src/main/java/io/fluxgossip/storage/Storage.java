@@ -49,6 +49,19 @@ public interface Storage {
             return true;
         }
 
+        /** Returns the size of the largest copy of a topic that is likely to fit. It does not block. */
+        default long roomForACopy() {
+            return Long.MAX_VALUE;
+        }
+
+        /**
+         * Counts how often another program has taken records from the open journal, which must then be given all
+         * entries again. It does not block.
+         */
+        default int overwrites() {
+            return 0;
+        }
+
         /**
          * Returns how records were lost, at this start or an earlier one, and how an operator accepts that; empty if
          * none were, or {@link #markRefilled} has been called since.

@@ -185,6 +185,11 @@ public final class MemoryStorage implements Storage {
         }
 
         @Override
+        public long roomForACopy() {
+            return hasRoom() ? Long.MAX_VALUE : 0;
+        }
+
+        @Override
         public Mono<Void> close() {
             return Mono.empty();
         }

@@ -1,6 +1,7 @@
 package io.fluxgossip.mvstore;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,16 @@ final class CompactCopy implements AutoCloseable {
             copy.finish();
             store.close();
             copy.replaceOriginal();
+        }
+    }
+
+    /** Like {@link #replace}, for a store whose file has lost its name. Such a file stays readable while it is open. */
+    static void restore(Path path, MVStore store) {
+        try {
+            PrivateFiles.createIfMissing(path);
+            replace(path, store);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("it was deleted, and cannot be restored: " + failure, failure);
         }
     }
 

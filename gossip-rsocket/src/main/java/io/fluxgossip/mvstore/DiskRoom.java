@@ -36,8 +36,11 @@ final class DiskRoom {
         long used();
     }
 
-    /** Deletes free space only through a copy of what is left, so values leave room for one of this share. */
-    private static final int COPY_ROOM_DIVISOR = 2;
+    /**
+     * Deletes free space only through a copy of what is left, so values leave room for a whole one, and for the deletes
+     * that are stored until it has ended.
+     */
+    private static final double COPY_ROOM_RATIO = 1.125;
 
     /** Size of a full record. While values are accepted, the next one must fit without the reserve. */
     private static final long NEXT_RECORD_BYTES = 256 << 10;
@@ -63,6 +66,9 @@ final class DiskRoom {
 
     /** A file is shrunk by copying only if its content is smaller than this. */
     private static final long MAX_COPIED_BYTES = 64 << 20;
+
+    /** The most that MVStore moves at a time when it shrinks a file. */
+    private static final long MAX_MOVED_CHUNK_BYTES = 16 << 20;
 
     private final Sizes sizes;
     private final Reserve reserve;
@@ -102,7 +108,7 @@ final class DiskRoom {
     /** A copy that is under way has taken its room already, and needs no copy itself. */
     private long bytesForACopy() {
         long copied = copiedBytes.values().stream().mapToLong(Long::longValue).sum();
-        return Math.max(0, (sizes.used() - copied) / COPY_ROOM_DIVISOR - copied);
+        return Math.max(0, (long) (COPY_ROOM_RATIO * (sizes.used() - copied)) - copied);
     }
 
     void onCopied(String topic, long bytes) {
@@ -129,15 +135,23 @@ final class DiskRoom {
         reserve.refill();
     }
 
-    /** Returns how many bytes to move out of sparse chunks now; 0 if the chunks waste little. */
+    /** Returns whether to commit so many bytes early, since on a full disk only a small commit finds a gap. */
+    boolean needsSmallCommit(long unforcedBytes) {
+        return unforcedBytes >= NEXT_RECORD_BYTES / 2 && bytesFor(Use.VALUES) < 0;
+    }
+
+    /** Returns how many bytes to move out of sparse chunks now. A full disk tolerates no waste. */
     int bytesToMove(long unforcedBytes) {
         long excess = sizes.chunks() - sizes.used() - CHUNK_SLACK_BYTES;
+        long spare = bytesFor(Use.PIECE) - unforcedBytes;
+        if (bytesFor(Use.VALUES) < 0) {
+            return (int) Math.clamp(Math.min(spare / 2, NEXT_RECORD_BYTES - unforcedBytes), 0, NEXT_RECORD_BYTES);
+        }
         if (excess <= 0) {
             return 0;
         }
         long wanted = Math.min(
                 MAX_MOVED_BYTES, Math.max(CHUNK_SLACK_BYTES / 4, excess - sizes.chunks() / TOLERATED_WASTE_DIVISOR));
-        long spare = bytesFor(Use.PIECE) - unforcedBytes;
         return (int) Math.min(wanted, Math.max(COMMIT_OVERHEAD_BYTES, spare / 2));
     }
 
@@ -149,6 +163,11 @@ final class DiskRoom {
     /** Returns whether the file should shrink when it is closed. */
     boolean isSparse() {
         return sizes.used() * 100 < sizes.file() * CLOSE_MIN_USED_PERCENT;
+    }
+
+    /** MVStore shrinks a file in place by first moving chunks behind its end. */
+    boolean canMoveChunks() {
+        return sizes.freeOnDisk() > Math.min(sizes.chunks(), MAX_MOVED_CHUNK_BYTES);
     }
 
     boolean canCopyTheFile() {

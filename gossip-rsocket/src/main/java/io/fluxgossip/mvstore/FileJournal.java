@@ -38,6 +38,7 @@ final class FileJournal implements Journal {
 
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private volatile boolean hasRoom;
+    private volatile long roomForACopy;
     private volatile long measuredNanos;
 
     private record Unsaved(String topic, boolean forced, int bytes, MonoSink<Integer> sink) {}
@@ -47,7 +48,7 @@ final class FileJournal implements Journal {
         this.file = file;
         this.thread = thread;
         this.isClosing = isClosing;
-        this.loss = file.loss();
+        this.loss = file.lossMark().describe();
         this.calls = Schedulers.fromExecutor(work -> thread.execute(work));
         measureRoom();
     }
@@ -107,11 +108,23 @@ final class FileJournal implements Journal {
         return hasRoom;
     }
 
+    @Override
+    public long roomForACopy() {
+        return roomForACopy;
+    }
+
+    @Override
+    public int overwrites() {
+        return file.overwrites();
+    }
+
     private void measureRoom() {
         try {
             hasRoom = file.hasRoom();
+            roomForACopy = hasRoom ? Long.MAX_VALUE : file.roomForACopy();
         } catch (StorageException failure) {
             hasRoom = false;
+            roomForACopy = 0;
         }
         measuredNanos = System.nanoTime();
         isMeasuring.set(false);
@@ -124,7 +137,7 @@ final class FileJournal implements Journal {
 
     @Override
     public Mono<Void> markRefilled() {
-        return Mono.<Void>fromRunnable(file::markRefilled).subscribeOn(calls);
+        return Mono.<Void>fromRunnable(file.lossMark()::delete).subscribeOn(calls);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.fluxgossip.mvstore;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
@@ -40,6 +42,14 @@ record Generation(String topic, long number) {
         return allOf(store).stream()
                 .mapToLong(generation -> generation.recordsIn(store).sizeAsLong())
                 .sum();
+    }
+
+    /** Returns the number of records in each generation. */
+    static Map<Generation, Long> sizesIn(MVStore store) {
+        return allOf(store).stream()
+                .collect(Collectors.toMap(
+                        generation -> generation,
+                        generation -> generation.recordsIn(store).sizeAsLong()));
     }
 
     String mapName() {

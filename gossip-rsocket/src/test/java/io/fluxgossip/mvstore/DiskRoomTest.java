@@ -30,7 +30,7 @@ class DiskRoomTest {
         Reserve reserve = Reserve.beside(directory.resolve("n1.mv"));
         reserve.refill();
 
-        Stream<List<Use>> states = LongStream.iterate(4 * MB, free -> free >= 0, free -> free - 4_096)
+        Stream<List<Use>> states = LongStream.iterate(6 * MB, free -> free >= 0, free -> free - 4_096)
                 .mapToObj(free -> usesOf(new DiskRoom(denseFileOf4MbBeside(free), reserve)))
                 .distinct();
 
@@ -42,7 +42,7 @@ class DiskRoomTest {
 
     @Test
     void copyThatIsUnderWayNeedsNoRoomForAnotherOne() {
-        DiskRoom room = new DiskRoom(denseFileOf4MbBeside(MB), Reserve.NONE);
+        DiskRoom room = new DiskRoom(denseFileOf4MbBeside(3 * MB), Reserve.NONE);
         assertThat(usesOf(room)).doesNotContain(Use.VALUES);
 
         room.onCopied("keys", MB);

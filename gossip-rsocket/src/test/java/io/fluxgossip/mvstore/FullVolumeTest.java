@@ -17,13 +17,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -40,6 +46,69 @@ class FullVolumeTest {
     @ParameterizedTest
     @ValueSource(strings = {"values", "values after a bulk load", "log"})
     void deletesAreStoredOnAVolumeThatIsFullOf(String filling, @TempDir Path volume) throws Exception {
+        runOn(volume, getClass(), List.of(filling));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 20, 100", "8, 1000, 25", "64, 10, 25", "64, 10, 100", "500, 10, 25", "500, 1000, 25"})
+    void writesWorkAgainAfterDeletes(int keyBytes, int valueBytes, int percent, @TempDir Path volume) throws Exception {
+        runOn(volume, Deletes.class, List.of("" + keyBytes, "" + valueBytes, "" + percent));
+    }
+
+    /** Fills the volume, deletes a share of the keys, restarts, and writes again. */
+    static final class Deletes {
+
+        private static final Random RANDOM = new Random(1);
+
+        private Deletes() {}
+
+        public static void main(String[] arguments) {
+            RSocketGossip shop = RSocketGossip.cluster("shop").storage(MvStorage.in(Path.of(arguments[0])));
+            int keyBytes = Integer.parseInt(arguments[1]);
+            int valueBytes = Integer.parseInt(arguments[2]);
+            Set<String> kept;
+            try (GossipNode node = shop.startNow(LIMIT)) {
+                Topic<String, String> keys = node.topic(KEYS);
+                Flux.range(0, 1_000)
+                        .concatMap(_ -> succeeds(keys.putAll(batchOf(keyBytes, valueBytes))))
+                        .takeWhile(fits -> fits)
+                        .blockLast(LIMIT);
+                assertThatThrownBy(() -> keys.put("next", "v").block(LIMIT)).isInstanceOf(StorageException.class);
+
+                Flux.fromIterable(keys.keys())
+                        .take((long) keys.size() * Integer.parseInt(arguments[3]) / 100)
+                        .flatMap(keys::remove)
+                        .blockLast(LIMIT);
+                kept = Set.copyOf(keys.keys());
+            }
+            try (GossipNode node = shop.startNow(LIMIT)) {
+                Topic<String, String> keys = node.topic(KEYS);
+                assertThat(keys.keys().equals(kept))
+                        .as("the restart has exactly the kept keys")
+                        .isTrue();
+                Await.until(
+                        "a value is accepted",
+                        () -> Boolean.TRUE.equals(
+                                succeeds(keys.put("next", "v")).block(LIMIT)));
+            }
+        }
+
+        private static Map<String, String> batchOf(int keyBytes, int valueBytes) {
+            Map<String, String> batch = new HashMap<>();
+            while (batch.size() * (keyBytes + valueBytes) < 50_000) {
+                batch.put(text(keyBytes), text(valueBytes));
+            }
+            return batch;
+        }
+
+        private static String text(int length) {
+            byte[] bytes = new byte[length / 2];
+            RANDOM.nextBytes(bytes);
+            return HexFormat.of().formatHex(bytes);
+        }
+    }
+
+    private static void runOn(Path volume, Class<?> program, List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "unshare",
                 "-m",
@@ -47,8 +116,9 @@ class FullVolumeTest {
                 "-c",
                 "mount -t tmpfs -o size=8m tmpfs \"$0\" && exec \"$@\"",
                 volume.toString()));
-        command.addAll(ChildJvm.of(getClass(), List.of()).command());
-        command.addAll(List.of(volume.toString(), filling));
+        command.addAll(ChildJvm.of(program, List.of()).command());
+        command.add(volume.toString());
+        command.addAll(arguments);
 
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 

@@ -12,9 +12,12 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
+import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.store.TopicKind;
 import io.fluxgossip.storage.Storage;
 import io.micrometer.core.instrument.Timer;
 import java.util.List;
@@ -81,6 +84,9 @@ public final class JournalWriter {
 
     private long lastAppendMillis;
 
+    /** The {@link Storage.Journal#overwrites} at the time when the cursor began. */
+    private int knownOverwrites;
+
     /** The size of all generations at the last check, for meters on other threads. */
     private volatile long totalBytes;
 
@@ -122,13 +128,14 @@ public final class JournalWriter {
         this.health = new JournalHealth(loop.id(), topic, storageHealthListener, loop::requestStatusCheck);
         OldRecords oldRecords = new OldRecords(loop, journal, topic, health);
         this.rewrites =
-                new Rewrites(generations, health, new RewritePolicy(replica, allowance), dates, oldRecords, fsync);
+                new Rewrites(generations, health, new RewritePolicy(replica, allowance), dates, oldRecords, journal);
         this.timer = new BatchTimer(loop, this::writeIfDue);
         this.lastAppendMillis = loop.now();
         this.changeCursor = attachCursor();
     }
 
     private JournalCursor attachCursor() {
+        knownOverwrites = journal.overwrites();
         JournalCursor cursor = core.attachJournal(topic);
         cursor.setDemandListener(() -> loop.storageSteps().submit(this::writeIfDue));
         return cursor;
@@ -214,6 +221,10 @@ public final class JournalWriter {
         if (!health.has(Fault.NOT_STORED) && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
+        if (phase == Phase.IDLE && isOverwritten()) {
+            startOver(WatchedJournal.overwriteError());
+            return;
+        }
         health.setFull(!journal.hasRoom());
         if (health.has(Fault.FULL)) {
             rewrites.measure(loop.now()); // Refused writes append nothing that would begin a rewrite.
@@ -223,6 +234,10 @@ public final class JournalWriter {
         if (phase == Phase.IDLE && !replica.slices().isRunning() && hasPendingWork() && timer.request(urgency())) {
             writeChanges();
         }
+    }
+
+    private boolean isOverwritten() {
+        return journal.overwrites() != knownOverwrites;
     }
 
     private Urgency urgency() {
@@ -312,7 +327,7 @@ public final class JournalWriter {
                         size -> loop.storageSteps().submit(() -> {
                             generation.bytes += size;
                             generation.hasWholeBatch |= piece.last();
-                            resume(onStored);
+                            resume(isOverwritten() ? this::writeIfDue : onStored);
                         }),
                         error -> loop.background().submit(() -> resume(() -> onNotStored(generation, error))));
     }
@@ -327,7 +342,15 @@ public final class JournalWriter {
     /** Appends a piece, and emits the bytes that it takes. */
     private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
         boolean isCopy = generations.isCopy(generation);
-        return journal.append(new Storage.JournalRecord(generation.number, dates.next(), piece, isCopy), forceToDisk);
+        // On a full disk, the keys of deletes would take the room of the copy that frees their values.
+        State stored = health.has(Fault.FULL) && replica.kind() == TopicKind.VALUES ? withoutDeletedKeys(piece) : piece;
+        return journal.append(new Storage.JournalRecord(generation.number, dates.next(), stored, isCopy), forceToDisk);
+    }
+
+    private static State withoutDeletedKeys(State piece) {
+        Delta delta = new Delta(
+                piece.delta().runs().stream().map(Run::withoutDeletedKeys).toList());
+        return new State(piece.topic(), delta, piece.beyondGaps(), piece.last(), piece.unproven(), piece.retirement());
     }
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
@@ -340,8 +363,8 @@ public final class JournalWriter {
             timer.onBatchStored();
             health.end(Fault.NOT_STORED);
             changeCursor.setWorking(true);
-            health.report();
             rewrites.onBatchStored();
+            health.report();
         } else {
             timer.endPause();
         }
@@ -424,6 +447,11 @@ public final class JournalWriter {
         rewrites.close();
         backpressure.set(false);
         health.close();
+        if (isOverwritten()) {
+            knownOverwrites = journal.overwrites();
+            generations.startAfter(generations.changes().number, generations.bytes());
+            changeCursor = changeCursor.newCursorFromStart();
+        }
         List<OneTimeSignal> remaining = waiters.removeAll();
         boolean isWhole = !replica.slices().isRunning();
         Generation replacing =
@@ -432,6 +460,7 @@ public final class JournalWriter {
         previousWriterDone
                 .then(pendingAppend)
                 .thenMany(appendRemainingPiece().repeat().takeWhile(hasMore -> hasMore))
+                .then(Mono.defer(() -> isOverwritten() ? Mono.error(WatchedJournal.overwriteError()) : Mono.empty()))
                 .then(
                         replacing == null
                                 ? Mono.empty()

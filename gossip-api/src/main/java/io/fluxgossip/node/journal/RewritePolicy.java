@@ -17,7 +17,9 @@ final class RewritePolicy {
     private static final int ENTRY_BYTES = 16;
     private static final int ORIGIN_BYTES = 64;
 
-    /** A rewrite that would free less is not worth its own pages on a full disk. */
+    /** On a full disk, a rewrite is worth its time if it frees this part of the journal, and so many bytes. */
+    private static final int MIN_FREED_DIVISOR = 16;
+
     private static final int MIN_FREED_BYTES = 16 << 10;
 
     private final Replica replica;
@@ -63,15 +65,25 @@ final class RewritePolicy {
     }
 
     /** Borrows what a journal of this size has beyond its limit. */
-    void onAppended(long journalBytes, boolean needsRoom, long nowMillis) {
+    void onAppended(long journalBytes, long nowMillis) {
         if (borrowedBytes == 0) {
             borrowedSinceMillis = nowMillis;
         }
         returnLoan();
         long excessBytes = journalBytes - (long) (REWRITE_RATIO * copyBytes());
-        isSpaceNeeded = needsRoom && excessBytes > MIN_FREED_BYTES;
         borrowedBytes = Math.max(0, excessBytes - allowance.shareBytes());
         allowance.borrow(borrowedBytes);
+    }
+
+    /** Measures a journal on a full disk, where a rewrite begins sooner, but only if it fits. */
+    void onFull(long journalBytes, long roomBytes) {
+        returnLoan();
+        if (copyBytes() > journalBytes) {
+            onCopyStored(journalBytes, 0); // The journal holds the topic, so no copy is larger.
+        }
+        long freedBytes = journalBytes - copyBytes();
+        isSpaceNeeded =
+                freedBytes > Math.max(MIN_FREED_BYTES, journalBytes / MIN_FREED_DIVISOR) && copyBytes() <= roomBytes;
     }
 
     void returnLoan() {

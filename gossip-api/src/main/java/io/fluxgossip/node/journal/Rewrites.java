@@ -1,6 +1,5 @@
 package io.fluxgossip.node.journal;
 
-import io.fluxgossip.model.Fsync;
 import io.fluxgossip.node.journal.Generations.Generation;
 import io.fluxgossip.node.journal.JournalHealth.Fault;
 import io.fluxgossip.protocol.store.JournalCursor;
@@ -13,7 +12,7 @@ final class Rewrites {
     private final RewritePolicy policy;
     private final RecordDates dates;
     private final OldRecords oldRecords;
-    private final Fsync fsync;
+    private final WatchedJournal journal;
 
     /** The time at which a failed rewrite is repeated. */
     private long retryMillis;
@@ -24,23 +23,23 @@ final class Rewrites {
             RewritePolicy policy,
             RecordDates dates,
             OldRecords oldRecords,
-            Fsync fsync) {
+            WatchedJournal journal) {
         this.generations = generations;
         this.health = health;
         this.policy = policy;
         this.dates = dates;
         this.oldRecords = oldRecords;
-        this.fsync = fsync;
+        this.journal = journal;
     }
 
     /** Compares the journal with the size of a copy, for {@link #isDue}. */
     void measure(long nowMillis) {
-        if (!generations.isCopying() && health.mayDelete() && !health.has(Fault.NOT_DELETED)) {
-            // With another setting, a rewrite that does not fit would keep deletes from being stored too.
-            boolean needsRoom = health.has(Fault.FULL) && fsync.isEachWrite();
-            policy.onAppended(generations.bytes(), needsRoom, nowMillis);
-        } else {
+        if (generations.isCopying() || !health.mayDelete() || health.has(Fault.NOT_DELETED)) {
             policy.returnLoan();
+        } else if (health.has(Fault.FULL)) {
+            policy.onFull(generations.bytes(), journal.roomForACopy());
+        } else {
+            policy.onAppended(generations.bytes(), nowMillis);
         }
     }
 

@@ -39,6 +39,10 @@ public final class WatchedJournal {
         return new StorageException("the storage has not answered for " + HANG.toSeconds() + " s");
     }
 
+    static StorageException overwriteError() {
+        return new StorageException("another program has overwritten the journal");
+    }
+
     /** Waits for work with this journal, and fails if that hangs. The work then goes on without the caller. */
     public Mono<Void> unlessHung(Mono<Void> work) {
         return work.cache().or(whenHung().then(Mono.error(WatchedJournal::hangError)));
@@ -91,6 +95,14 @@ public final class WatchedJournal {
 
     public boolean hasRoom() {
         return journal.hasRoom();
+    }
+
+    long roomForACopy() {
+        return journal.roomForACopy();
+    }
+
+    int overwrites() {
+        return journal.overwrites();
     }
 
     public Mono<Void> markRefilled() {

@@ -4,6 +4,8 @@ import io.fluxgossip.fixtures.ForwardingJournal;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.storage.Storage;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -11,8 +13,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Makes every kind of call to a storage fail at random, before or after its effect. It also overstates the sizes of
- * records, so that journals are rewritten often.
+ * Makes every kind of call to a storage fail at random, before or after its effect. It also loses the file of a
+ * running node, and overstates the sizes of records, so that journals are rewritten often.
  */
 final class FaultyStorage implements Storage {
 
@@ -45,6 +47,17 @@ final class FaultyStorage implements Storage {
 
     private final class FaultyJournal extends ForwardingJournal {
 
+        /** The last generation of each topic that this run has appended to. */
+        private final Map<String, Long> generations = new HashMap<>();
+
+        /**
+         * The same at the loss of the file. The records up to there vanish with the next stored batch of their topic,
+         * since a crash before that would lose them in any design.
+         */
+        private final Map<String, Long> lost = new HashMap<>();
+
+        private int overwrites;
+
         FaultyJournal(Journal journal) {
             super(journal);
         }
@@ -65,7 +78,22 @@ final class FaultyStorage implements Storage {
 
         @Override
         public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
-            return faulty(super.append(next, forced), 6).map(bytes -> SIZE_FACTOR * bytes);
+            generations.merge(next.topic(), next.generation(), Math::max);
+            if (isFaulty.getAsBoolean() && random.nextInt(20) == 0) {
+                lost.putAll(generations);
+                overwrites++;
+                return Mono.error(new StorageException("the file was deleted"));
+            }
+            Mono<Integer> appended = super.append(next, forced);
+            if (next.state().last() && lost.containsKey(next.topic())) {
+                appended = appended.delayUntil(_ -> super.forget(next.topic(), lost.remove(next.topic()) + 1));
+            }
+            return faulty(appended, 6).map(bytes -> SIZE_FACTOR * bytes);
+        }
+
+        @Override
+        public int overwrites() {
+            return overwrites;
         }
 
         @Override
