@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.ConnectionRefusedException.Reason;
+import io.fluxgossip.rsocket.encryption.HandshakeTimeout;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -44,7 +45,8 @@ final class HostAddresses {
     private HostAddresses() {}
 
     /** Emits the result of the first attempt that succeeds. If all fail, fails with the error that says most. */
-    static <T> Mono<T> tryEach(String host, Duration totalTimeout, Function<InetAddress, Mono<T>> attempt) {
+    static <T> Mono<T> tryEach(
+            String host, Duration totalTimeout, BiFunction<InetAddress, HandshakeTimeout, Mono<T>> attempt) {
         return resolve(host)
                 .flatMap(addresses -> tryEach(addresses, totalTimeout.dividedBy(addresses.size()), attempt));
     }
@@ -60,17 +62,14 @@ final class HostAddresses {
 
     /** Tries the addresses in order, each with the same timeout, until an attempt succeeds. */
     static <T> Mono<T> tryEach(
-            List<InetAddress> addresses, Duration timeoutPerAddress, Function<InetAddress, Mono<T>> attempt) {
+            List<InetAddress> addresses,
+            Duration timeoutPerAddress,
+            BiFunction<InetAddress, HandshakeTimeout, Mono<T>> attempt) {
         return Mono.defer(() -> {
             Map<InetAddress, Throwable> failures = new LinkedHashMap<>();
             return Flux.fromIterable(addresses)
                     .concatMap(
-                            address -> attempt.apply(address)
-                                    .onErrorResume(
-                                            ConnectException.class,
-                                            failure -> keepOnlyIfRefused(failure, LOCAL_REFUSAL)
-                                                    .flatMap(Mono::error))
-                                    .timeout(timeoutPerAddress)
+                            address -> tryOne(address, new HandshakeTimeout(timeoutPerAddress), attempt)
                                     .doOnError(failure -> failures.put(address, failure))
                                     .onErrorComplete(),
                             0)
@@ -78,6 +77,15 @@ final class HostAddresses {
                     .switchIfEmpty(Mono.defer(
                             () -> Mono.justOrEmpty(mostTelling(failures)).flatMap(Mono::error)));
         });
+    }
+
+    private static <T> Mono<T> tryOne(
+            InetAddress address, HandshakeTimeout timeout, BiFunction<InetAddress, HandshakeTimeout, Mono<T>> attempt) {
+        return attempt.apply(address, timeout)
+                .onErrorResume(
+                        ConnectException.class,
+                        failure -> keepOnlyIfRefused(failure, LOCAL_REFUSAL).flatMap(Mono::error))
+                .timeout(timeout.whenExpired());
     }
 
     private static Optional<Throwable> mostTelling(Map<InetAddress, Throwable> failures) {

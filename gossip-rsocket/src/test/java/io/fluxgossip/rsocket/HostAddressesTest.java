@@ -40,7 +40,7 @@ class HostAddressesTest {
     }
 
     private Mono<InetAddress> tryEach(InetAddress... all) {
-        return HostAddresses.tryEach(List.of(all), SHARE, this::connect);
+        return HostAddresses.tryEach(List.of(all), SHARE, (to, _) -> connect(to));
     }
 
     @Test
@@ -65,7 +65,7 @@ class HostAddressesTest {
 
     @Test
     void literalAddressIsDialledWithoutResolution() {
-        StepVerifier.create(HostAddresses.tryEach("10.0.0.3", SHARE, this::connect))
+        StepVerifier.create(HostAddresses.tryEach("10.0.0.3", SHARE, (to, _) -> connect(to)))
                 .expectNext(answering)
                 .verifyComplete();
     }
@@ -78,8 +78,8 @@ class HostAddressesTest {
         "connect(..) failed: Permission denied, false"
     })
     void onlyConnectionRefusedIsEvidenceThatNothingListens(String text, boolean isEvidence) {
-        StepVerifier.create(
-                        HostAddresses.tryEach(List.of(refusing), SHARE, to -> Mono.error(new ConnectException(text))))
+        StepVerifier.create(HostAddresses.tryEach(
+                        List.of(refusing), SHARE, (_, _) -> Mono.error(new ConnectException(text))))
                 .expectErrorMatches(failure ->
                         (failure instanceof ConnectException) == isEvidence && text.equals(failure.getMessage()))
                 .verify(SHARE);

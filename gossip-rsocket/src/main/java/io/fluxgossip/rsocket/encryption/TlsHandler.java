@@ -6,6 +6,9 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
@@ -19,7 +22,17 @@ import reactor.core.publisher.Mono;
 final class TlsHandler extends SslHandler {
 
     /** Passes the computations of one connection to the thread, and skips them once the connection is closed. */
-    private record Computations(Channel channel, Executor thread, AtomicInteger unfinished) implements Executor {
+    private static final class Computations implements Executor {
+        private final Channel channel;
+        private final Executor thread;
+        private final AtomicInteger unfinished = new AtomicInteger();
+        private volatile OptionalLong lastEndNanos = OptionalLong.empty();
+
+        Computations(Channel channel, Executor thread) {
+            this.channel = channel;
+            this.thread = thread;
+        }
+
         @Override
         public void execute(Runnable computation) {
             unfinished.incrementAndGet();
@@ -29,6 +42,7 @@ final class TlsHandler extends SslHandler {
                         computation.run();
                     }
                 } finally {
+                    lastEndNanos = OptionalLong.of(System.nanoTime());
                     unfinished.decrementAndGet();
                 }
             });
@@ -41,7 +55,7 @@ final class TlsHandler extends SslHandler {
     private boolean isAbandoned;
 
     TlsHandler(SSLEngine engine, Channel channel, Executor thread) {
-        this(engine, new Computations(channel, thread, new AtomicInteger()));
+        this(engine, new Computations(channel, thread));
     }
 
     private TlsHandler(SSLEngine engine, Computations computations) {
@@ -64,6 +78,16 @@ final class TlsHandler extends SslHandler {
                 sink.success();
             }
         }));
+    }
+
+    /** Returns the time since the last computation; zero during one, and empty if the peer has not sent anything. */
+    Optional<Duration> timeSinceOwnTurn() {
+        if (isComputing()) {
+            return Optional.of(Duration.ZERO);
+        }
+        return computations.lastEndNanos.stream()
+                .mapToObj(end -> Duration.ofNanos(System.nanoTime() - end))
+                .findAny();
     }
 
     private boolean isComputing() {
