@@ -219,7 +219,7 @@ class ReadingPagesTest extends PageExamples {
     void singletonRunsHere() {
         Topic<String, String> prices = texts("prices").get(0);
         Flux<Map<String, String>> tables = Flux.just(Map.of("tea", "250")).concatWith(Flux.never());
-        node.singleton("prices")
+        node.singleton("load-prices")
                 .run(stop -> prices.mirrorMaps(tables.takeUntilOther(stop)))
                 .subscribe();
         // docs begin
@@ -229,7 +229,7 @@ class ReadingPagesTest extends PageExamples {
         pass(ofSeconds(10));
 
         // docs begin
-        boolean runsHere = node.runningWork().getOrDefault("prices", 0) > 0;
+        boolean runsHere = node.runningWork().getOrDefault("load-prices", 0) > 0;
         // docs end
 
         assertThat(runsHere).isTrue();
