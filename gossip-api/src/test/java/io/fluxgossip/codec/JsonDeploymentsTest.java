@@ -43,11 +43,11 @@ class JsonDeploymentsTest {
                 .hasMessageContaining("this version does not know");
     }
 
-    record Line(int id, String article) {}
+    private record Line(int id, String article) {}
 
-    record Order(int id, List<Line> lines) {}
+    private record Order(int id, List<Line> lines) {}
 
-    record Customer(List<Order> orders) {}
+    private record Customer(List<Order> orders) {}
 
     @Test
     void lineOfANewOrderInheritsNothingFromTheRemovedOrder() {
@@ -60,27 +60,27 @@ class JsonDeploymentsTest {
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, defaultImpl = Other.class)
-    sealed interface ByProperty {}
+    private sealed interface ByProperty {}
 
-    record Other() implements ByProperty {}
+    private record Other() implements ByProperty {}
 
     @JsonTypeInfo(
             use = JsonTypeInfo.Id.SIMPLE_NAME,
             include = JsonTypeInfo.As.WRAPPER_ARRAY,
             defaultImpl = InArray.class)
-    sealed interface ByArray {}
+    private sealed interface ByArray {}
 
-    record InArray() implements ByArray {}
+    private record InArray() implements ByArray {}
 
     @JsonTypeInfo(
             use = JsonTypeInfo.Id.SIMPLE_NAME,
             include = JsonTypeInfo.As.WRAPPER_OBJECT,
             defaultImpl = InObject.class)
-    sealed interface ByObject {}
+    private sealed interface ByObject {}
 
-    record InObject() implements ByObject {}
+    private record InObject() implements ByObject {}
 
-    record Payments(String note, ByProperty first, ByArray second, ByObject third) {
+    private record Payments(String note, ByProperty first, ByArray second, ByObject third) {
         Payments withNote() {
             return new Payments("paid", first, second, third);
         }
@@ -108,10 +108,10 @@ class JsonDeploymentsTest {
     }
 
     @JsonIgnoreProperties("zip")
-    record Address(String street) {}
+    private record Address(String street) {}
 
     @JsonIgnoreProperties("password")
-    record User(String name, @JsonUnwrapped Address address) {}
+    private record User(String name, @JsonUnwrapped Address address) {}
 
     @Test
     void ownerOfAnUnwrappedObjectDropsWhatEitherIgnores() {
@@ -123,16 +123,16 @@ class JsonDeploymentsTest {
     }
 
     @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-    record Renamed(String firstName) {}
+    private record Renamed(String firstName) {}
 
     @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-    record NamedByHand(
+    private record NamedByHand(
             String title, @JsonProperty("last_name") String lastName) {}
 
     @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
     @tools.jackson.databind.annotation.JsonNaming(
             tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
-    record NamedForBoth(String firstName) {}
+    private record NamedForBoth(String firstName) {}
 
     @Test
     void namingOfJackson2IsRefusedWhereJackson3WouldUseAnotherName() {
@@ -149,9 +149,9 @@ class JsonDeploymentsTest {
                 .contains("first_name");
     }
 
-    record Key(String user) {}
+    private record Key(String user) {}
 
-    record LongerKey(String user, String device) {}
+    private record LongerKey(String user, String device) {}
 
     @Test
     void nodeWhoseKeysHaveAnotherPropertyStaysUnready() {

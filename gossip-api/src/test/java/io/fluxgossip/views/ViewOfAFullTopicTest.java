@@ -27,9 +27,9 @@ import reactor.core.publisher.Flux;
 @Tag("long")
 class ViewOfAFullTopicTest {
 
-    record Line(String article, String size, Long cents) {}
+    private record Line(String article, String size, Long cents) {}
 
-    record Order(String customer, int number, List<Line> lines) {}
+    private record Order(String customer, int number, List<Line> lines) {}
 
     private static final Comparator<Map.Entry<String, Order>> NEWEST_FIRST =
             Map.Entry.comparingByValue(Comparator.comparingInt(Order::number).reversed());

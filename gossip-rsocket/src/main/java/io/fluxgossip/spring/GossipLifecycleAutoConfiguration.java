@@ -9,7 +9,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication.Type;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -47,8 +46,9 @@ final class GossipLifecycleAutoConfiguration {
             return jobs -> StartingJobs.postpone(jobs, state, ReadinessWait.PATIENCE);
         }
 
+        /** Delays the requests of WebFlux. */
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnWebApplication(type = Type.REACTIVE)
+        @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
         static class InWebFlux {
 
             @Bean
@@ -57,8 +57,9 @@ final class GossipLifecycleAutoConfiguration {
             }
         }
 
+        /** Delays the requests of Spring MVC. */
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnWebApplication(type = Type.SERVLET)
+        @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
         static class InServlets {
 
             @Bean

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** What fits on a disk as it fills. */
 class DiskRoomTest {
 
     private static final long MB = 1 << 20;

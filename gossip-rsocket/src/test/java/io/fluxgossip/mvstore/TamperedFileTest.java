@@ -24,6 +24,7 @@ class TamperedFileTest {
 
     private static final Duration LIMIT = ofSeconds(30);
 
+    /** What the other program does. */
     enum Tampering {
         DELETED,
         REPLACED_BY_AN_OLDER_COPY,

@@ -57,8 +57,10 @@ public final class ViewCosts {
         JSON
     }
 
+    /** A part of an item. */
     public record Line(String article, String size, long cents) {}
 
+    /** A value with nested objects. */
     public record Item(int number, List<Line> lines) {}
 
     /** CPU time, decodes and allocated bytes are per change. */

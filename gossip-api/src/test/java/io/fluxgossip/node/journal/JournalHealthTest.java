@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** The faults of a journal, as they begin and end. */
 class JournalHealthTest {
 
     private final List<Boolean> reports = new ArrayList<>();

@@ -65,6 +65,7 @@ final class World implements AutoCloseable {
     /** Time that each call to a hanging disk takes. */
     private static final int HANG = 40_000;
 
+    /** The condition of the disk of a node. */
     enum Disk {
         FULL,
         SLOW,

@@ -84,7 +84,7 @@ class PitfallsTest extends PageExamples {
     }
 
     @Test
-    void longStopOfAllNodesForgetsASwitchAndKeepsTheValues() {
+    void longStopOfAllNodesKeepsASwitchAndTheValues() {
         TopicSpec<String, String> spec =
                 TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable();
         MemoryStorage disks = new MemoryStorage(1);
@@ -102,7 +102,7 @@ class PitfallsTest extends PageExamples {
                 pair.advance(ofMinutes(3));
             }
 
-            assertThat(pair.topics(spec)).allMatch(copy -> copy.mode().pushes() && copy.containsKey("search"));
+            assertThat(pair.topics(spec)).allMatch(copy -> !copy.mode().pushes() && copy.containsKey("search"));
         }
     }
 

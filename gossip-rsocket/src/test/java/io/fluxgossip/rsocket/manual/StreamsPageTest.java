@@ -149,9 +149,10 @@ class StreamsPageTest extends PageExamples {
         kept.dispose();
     }
 
+    private record Order(long due) {}
+
     @Test
     void filterFollowsAClock() {
-        record Order(long due) {}
         Topic<String, Order> orders = node.topic(TopicSpec.of("orders", Codec.utf8(), Codec.json(Order.class)));
         orders.put("o-1", new Order(3)).block();
         Flux<Long> ticks = Flux.interval(ZERO, ofSeconds(1), cluster.scheduler());

@@ -163,6 +163,7 @@ class ClusterEventsTest {
         }
     }
 
+    /** An event that has no bean of a spec. */
     @ClusterEvent
     static final class WithoutTopic extends ApplicationEvent {
         WithoutTopic() {
