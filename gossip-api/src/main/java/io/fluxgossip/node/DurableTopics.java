@@ -239,13 +239,7 @@ final class DurableTopics {
         if (fsync != null && storedTopics != null) {
             storedTopics.onTopicOpened(config.name());
             ClosedWriter previousWriter = closedWriters.remove(config.name());
-            JournalWriter writer = new JournalWriter(
-                    loop,
-                    core,
-                    Objects.requireNonNull(journal),
-                    config,
-                    allowance,
-                    isStored -> reportHealth(config.name(), isStored));
+            JournalWriter writer = newWriter(config);
             if (previousWriter != null) {
                 writer.startAfter(previousWriter, content);
             } else if (content != null) {
@@ -258,6 +252,16 @@ final class DurableTopics {
             meters.register(config.name(), writer);
             reportLoss(config.name());
         }
+    }
+
+    private JournalWriter newWriter(TopicConfig config) {
+        return new JournalWriter(
+                loop,
+                core,
+                Objects.requireNonNull(journal),
+                config,
+                allowance,
+                isStored -> reportHealth(config.name(), isStored));
     }
 
     private void reportLoss(String topic) {
@@ -355,9 +359,7 @@ final class DurableTopics {
             return;
         }
         if (storedSwitches != null || core.replica(Rights.MODES).entryCount() > 0) {
-            TopicConfig config = TopicConfig.of(Rights.MODES).withFsync(Fsync.every(SWITCHES_INTERVAL));
-            JournalWriter writer = new JournalWriter(
-                    loop, core, journal, config, allowance, isStored -> reportHealth(Rights.MODES, isStored));
+            JournalWriter writer = newWriter(TopicConfig.of(Rights.MODES).withFsync(Fsync.every(SWITCHES_INTERVAL)));
             if (storedSwitches != null) {
                 writer.startAfter(
                         new ClosedWriter(

@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class DiskRoom {
 
-    /** What needs room, in the order in which it ceases to fit. */
+    /** The uses of free space, in the order in which a filling disk refuses them. */
     enum Use {
         /** New values. They leave room for a copy, by which deletes free space. */
         VALUES,
@@ -142,11 +142,11 @@ final class DiskRoom {
 
     /** Returns how many bytes to move out of sparse chunks now. A full disk tolerates no waste. */
     int bytesToMove(long unforcedBytes) {
-        long excess = sizes.chunks() - sizes.used() - CHUNK_SLACK_BYTES;
         long spare = bytesFor(Use.PIECE) - unforcedBytes;
         if (bytesFor(Use.VALUES) < 0) {
             return (int) Math.clamp(Math.min(spare / 2, NEXT_RECORD_BYTES - unforcedBytes), 0, NEXT_RECORD_BYTES);
         }
+        long excess = sizes.chunks() - sizes.used() - CHUNK_SLACK_BYTES;
         if (excess <= 0) {
             return 0;
         }

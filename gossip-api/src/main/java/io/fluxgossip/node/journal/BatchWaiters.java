@@ -17,7 +17,7 @@ final class BatchWaiters {
         next.add(stored);
     }
 
-    boolean awaitNextBatch() {
+    boolean isNextBatchAwaited() {
         return !next.isEmpty();
     }
 

@@ -106,6 +106,11 @@ final class Generations {
         otherBytes = storedBytes;
     }
 
+    /** Begins such a generation after the present ones. */
+    void startOver() {
+        startAfter(changes.number, bytes());
+    }
+
     void beginRewrite(JournalCursor cursor) {
         otherBytes = bytes();
         copy = new Copy.Rewriting(new Generation(changes.number + 1), cursor);

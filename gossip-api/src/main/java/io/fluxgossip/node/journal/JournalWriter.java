@@ -241,7 +241,7 @@ public final class JournalWriter {
     }
 
     private Urgency urgency() {
-        if ((waiters.awaitNextBatch() || changeCursor.isDemanded()) && !health.has(Fault.NOT_STORED)) {
+        if ((waiters.isNextBatchAwaited() || changeCursor.isDemanded()) && !health.has(Fault.NOT_STORED)) {
             return Urgency.AWAITED;
         }
         return fsync.isEachWrite() && isBatchEnded && !generations.isCopying() ? Urgency.GATHERED : Urgency.AFTER_PAUSE;
@@ -280,7 +280,7 @@ public final class JournalWriter {
         return generations.isCopying()
                 || health.has(Fault.NOT_STORED)
                 || rewrites.isDue(loop.now())
-                || waiters.awaitNextBatch()
+                || waiters.isNextBatchAwaited()
                 || changeCursor.isDemanded()
                 || changeCursor.hasPendingRemovals()
                 || changeCursor.lacksUnprovenRanges()
@@ -412,7 +412,7 @@ public final class JournalWriter {
 
     /** Handles a failed append: after a pause, a new cursor writes all entries again. */
     private void startOver(Throwable cause) {
-        generations.startAfter(generations.changes().number, generations.bytes());
+        generations.startOver();
         writtenFingerprint = null;
         changeCursor = attachCursor();
         timer.pauseFor(RETRY_MILLIS);
@@ -449,7 +449,7 @@ public final class JournalWriter {
         health.close();
         if (isOverwritten()) {
             knownOverwrites = journal.overwrites();
-            generations.startAfter(generations.changes().number, generations.bytes());
+            generations.startOver();
             changeCursor = changeCursor.newCursorFromStart();
         }
         List<OneTimeSignal> remaining = waiters.removeAll();

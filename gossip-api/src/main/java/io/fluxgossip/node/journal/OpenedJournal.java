@@ -109,7 +109,9 @@ public final class OpenedJournal {
     private void apply(Storage.Entry entry, NodeId node) {
         String topic = entry.record().topic();
         if (topic.equals(Rights.MODES)) {
-            switches = switches == null ? new JournalContent(topic, node) : switches;
+            if (switches == null) {
+                switches = new JournalContent(topic, node);
+            }
             switches.applyRecord(entry);
             return;
         }
