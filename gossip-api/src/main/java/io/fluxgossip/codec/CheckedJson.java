@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -132,9 +133,10 @@ public final class CheckedJson<T> {
     /** Returns whether a key that was decoded from these bytes is written with the same properties, at any depth. */
     public boolean writesTheNamesOf(Bytes stored, T key) {
         Set<String> names = format.trees().namesIn(stored.toArray());
-        return Stream.concat(
-                        Stream.of(format.write(key), valueFormat().write(key)), format.otherEncodingsOf(key).stream())
-                .anyMatch(own -> format.trees().namesIn(own).equals(names));
+        Predicate<byte[]> hasTheNames = own -> format.trees().namesIn(own).equals(names);
+        return hasTheNames.test(format.write(key))
+                || hasTheNames.test(valueFormat().write(key))
+                || format.otherEncodingsOf(key).stream().anyMatch(hasTheNames);
     }
 
     private JsonFormat<T> valueFormat() {

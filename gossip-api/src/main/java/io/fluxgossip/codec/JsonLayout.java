@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the annotations, of both versions of Jackson, by which an object of JSON is not simply one of its class. */
 final class JsonLayout {
 
+    private static final PerClass<List<Class<?>>> UNWRAPPED = new PerClass<>(JsonLayout::findUnwrapped);
+
     private JsonLayout() {}
 
     /** Returns whether a class stands in for the subtypes that this version does not know. */
@@ -21,7 +23,11 @@ final class JsonLayout {
     }
 
     /** Returns the classes whose properties are written among those of this one. */
-    static List<Class<?>> unwrappedIn(@Nullable Class<?> type) {
+    static List<Class<?>> unwrappedIn(Class<?> type) {
+        return UNWRAPPED.get(type);
+    }
+
+    private static List<Class<?>> findUnwrapped(Class<?> type) {
         return withSupertypes(type)
                 .flatMap(base -> Stream.<Class<?>>concat(
                         Stream.of(base.getDeclaredFields())

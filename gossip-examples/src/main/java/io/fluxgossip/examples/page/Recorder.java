@@ -39,7 +39,7 @@ public final class Recorder implements AutoCloseable {
     private final BufferedWriter out;
     private final Disposable polling;
     private long characters;
-    private boolean closed;
+    private volatile boolean closed;
 
     /**
      * Begins to record.
@@ -99,6 +99,9 @@ public final class Recorder implements AutoCloseable {
     /** Records what has happened since the last frame, and closes the file. It blocks. */
     @Override
     public void close() {
+        if (closed) {
+            return;
+        }
         try {
             watch.look(false)
                     .timeout(LAST_FRAME_LIMIT, Mono.empty())
