@@ -264,7 +264,11 @@ class StartAndEndTest {
     @CsvSource({"1200ms, fluxgossip.wait-until-ready=true", "300ms, fluxgossip.strict=true"})
     @Tag("slow")
     void contextOfATestWaitsOnRequestOrIfItsNodeIsAboutToBegin(String joinTimeout, String property) {
-        startAsTest("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.join-timeout=" + joinTimeout, property);
+        startAsTest(
+                "fluxgossip.seeds=127.0.0.1:1",
+                "fluxgossip.join-timeout=" + joinTimeout,
+                "fluxgossip.join-unanswered-timeout=" + joinTimeout,
+                property);
 
         assertThat(log.countAtAnyLevel("topic 'prices' is ready")).isOne();
     }

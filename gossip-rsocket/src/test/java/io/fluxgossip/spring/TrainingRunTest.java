@@ -45,10 +45,10 @@ class TrainingRunTest {
                             "fluxgossip.seeds=" + peer.address(),
                             "fluxgossip.storage=" + store));
 
-            assertThat(log.countAtAnyLevel("first: second at 127.0.0.1:", "has joined"))
+            assertThat(log.countAtAnyLevel("first@", ": second at 127.0.0.1:", "has joined"))
                     .isOne();
             assertThat(log.count("the training of updates")).isZero();
-            assertThat(log.countAtAnyLevel("peer: ")).isZero();
+            assertThat(log.countAtAnyLevel("peer@")).isZero();
             assertThat(peer.currentMembers()).isEmpty();
             assertThat(store).isEmptyDirectory();
         }
