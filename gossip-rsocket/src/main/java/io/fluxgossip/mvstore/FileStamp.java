@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Remembers the attributes of a file after each write of this process, to notice what other programs do to it. */
 final class FileStamp {
 
-    /** What has happened to the file since the last {@link #renew}. */
+    /** The state of the file, compared with the last write of this process. */
     enum State {
         UNTOUCHED,
 

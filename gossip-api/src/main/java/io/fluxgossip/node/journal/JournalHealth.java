@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/** What is wrong with the journal of one topic. Each {@link Fault} begins and ends by itself. */
+/** Tracks the faults of the journal of one topic. Each {@link Fault} begins and ends by itself. */
 final class JournalHealth {
 
     /** The faults, in the order in which they are given as the reason of a refusal. */

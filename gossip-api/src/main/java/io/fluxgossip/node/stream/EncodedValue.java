@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EncodedValue {
 
-    /** What a caller does with a value, which decides how long the decoded object is kept. */
+    /** The use of a value, which decides how long the decoded object is kept. */
     enum Use {
         /** A function reads it once. */
         PASSING,

@@ -37,7 +37,7 @@ final class Grouping<K, V, G, A> implements Query.Operator<Rows<G, A>> {
     private final Map<G, Group> groups = new HashMap<>();
     private final Map<K, List<Group>> groupsOfRow = new HashMap<>();
 
-    /** The values of which an aggregate may hold a part, so that it can be subtracted only as the same object. */
+    /** Keeps added values decoded if the aggregate may refer to them, so that subtract gets the same objects. */
     private final Map<K, V> addedValues = new HashMap<>();
 
     /** Tests an aggregate; null if the folds read no values. */

@@ -89,7 +89,7 @@ final class WholeStates {
 
     // For the writing thread
 
-    /** Runs changes of which a reader sees all or none. */
+    /** Runs changes as one step: a reader sees all of them or none. */
     void runAsStep(Runnable changes) {
         isInStep = true;
         try {

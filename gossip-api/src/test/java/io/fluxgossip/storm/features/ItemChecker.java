@@ -277,8 +277,8 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     }
 
     /**
-     * "An element of a set, or one node's sibling, ends an hour after its last write." The item stays as long as the last
-     * write that carries it.
+     * "An element of a set, or one node's sibling, ends an hour after its last write." The item stays as long as the
+     * last write that carries it.
      */
     @Override
     Write lastRenewal(Write write) {
