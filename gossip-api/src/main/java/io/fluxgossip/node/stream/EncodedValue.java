@@ -94,11 +94,14 @@ final class EncodedValue {
         private static final int MAX_DECODED_AGAIN = 65_536;
 
         private final EntryCodec<?, ?> codec;
-        private final Queue<EncodedValue> recent = new ArrayDeque<>();
+        private final Queue<Recent> recent = new ArrayDeque<>();
         private long recentBytes;
 
         /** The values that were decoded again since the last garbage collection. Any thread may use it. */
         private volatile WeakReference<@Nullable Map<EncodedValue, Object>> decodedAgain = new WeakReference<>(null);
+
+        /** Refers weakly to a recent value, so that it ends with the last row that holds it. */
+        private record Recent(WeakReference<EncodedValue> value, long bytes) {}
 
         Factory(EntryCodec<?, ?> codec) {
             this.codec = codec;
@@ -141,14 +144,21 @@ final class EncodedValue {
                 return value;
             }
             while (recent.size() >= MAX_RECENT || recentBytes > MAX_RECENT_BYTES) {
-                EncodedValue oldest = recent.remove();
-                oldest.recent = null;
-                recentBytes -= oldest.entry.payloadBytes();
+                forgetOldest();
             }
             EncodedValue encoded = new EncodedValue(this, entry, value);
-            recent.add(encoded);
+            recent.add(new Recent(new WeakReference<>(encoded), entry.payloadBytes()));
             recentBytes += entry.payloadBytes();
             return encoded;
+        }
+
+        private void forgetOldest() {
+            Recent oldest = recent.remove();
+            recentBytes -= oldest.bytes;
+            EncodedValue encoded = oldest.value.get();
+            if (encoded != null) {
+                encoded.recent = null;
+            }
         }
     }
 }
