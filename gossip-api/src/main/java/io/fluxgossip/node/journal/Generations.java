@@ -16,13 +16,25 @@ final class Generations {
     /** The records with one number. */
     static final class Generation {
         final long number;
-        long bytes;
-
-        /** Whether a batch has ended in it. Until then the storage may delete it after a failure. */
-        boolean hasWholeBatch;
+        private long bytes;
+        private boolean hasWholeBatch;
 
         Generation(long number) {
             this.number = number;
+        }
+
+        void onStored(int recordBytes, boolean endsBatch) {
+            bytes += recordBytes;
+            hasWholeBatch |= endsBatch;
+        }
+
+        long bytes() {
+            return bytes;
+        }
+
+        /** Returns whether a batch has ended in it. Until then the storage may delete it after a failure. */
+        boolean hasWholeBatch() {
+            return hasWholeBatch;
         }
     }
 

@@ -325,8 +325,7 @@ public final class JournalWriter {
         stored.doOnNext(size -> recordAppendTime(System.nanoTime() - startNanos))
                 .subscribe(
                         size -> loop.storageSteps().submit(() -> {
-                            generation.bytes += size;
-                            generation.hasWholeBatch |= piece.last();
+                            generation.onStored(size, piece.last());
                             resume(isOverwritten() ? this::writeIfDue : onStored);
                         }),
                         error -> loop.background().submit(() -> resume(() -> onNotStored(generation, error))));
@@ -355,7 +354,7 @@ public final class JournalWriter {
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
     private void onChangesStored(State piece) {
-        if (piece.last() || generations.changes().hasWholeBatch) {
+        if (piece.last() || generations.changes().hasWholeBatch()) {
             changeCursor.onPieceStored();
         }
         List<OneTimeSignal> satisfied = waiters.removeCurrent();
@@ -384,7 +383,7 @@ public final class JournalWriter {
     private void advanceRewrite() {
         rewrites.measure(loop.now());
         // The storage may delete a generation in which no batch has ended, so the changes leave none behind.
-        if (rewrites.isDue(loop.now()) && (isBatchEnded || generations.changes().hasWholeBatch)) {
+        if (rewrites.isDue(loop.now()) && (isBatchEnded || generations.changes().hasWholeBatch())) {
             rewrites.begin(changeCursor.newCursorFromStart());
         }
         if (generations.copy() instanceof Copy.Rewriting rewriting

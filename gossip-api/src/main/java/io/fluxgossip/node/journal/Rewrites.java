@@ -58,7 +58,8 @@ final class Rewrites {
     /** Returns whether so much has been appended during a rewrite that writes have to be slowed down. */
     boolean isOutrun() {
         Generation rewrite = generations.ofRewrite();
-        return rewrite != null && policy.isOutrunBy(rewrite.bytes + generations.changes().bytes);
+        return rewrite != null
+                && policy.isOutrunBy(rewrite.bytes() + generations.changes().bytes());
     }
 
     /** If this batch has completed a copy, deletes the generations before that. */
@@ -68,7 +69,7 @@ final class Rewrites {
             return;
         }
         Generation changes = generations.changes();
-        policy.onCopyStored(complete.bytes, complete.equals(changes) ? 0 : changes.bytes);
+        policy.onCopyStored(complete.bytes(), complete.equals(changes) ? 0 : changes.bytes());
         generations.endCopy();
         health.end(Fault.NOT_COPIED);
         if (health.mayDelete()) {

@@ -1,5 +1,6 @@
 package io.fluxgossip.node.stream;
 
+import io.fluxgossip.access.ImmutableRows;
 import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.node.stream.EncodedValue.Use;
 import io.fluxgossip.protocol.table.HashTrie;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A value may be held as an {@link EncodedValue}, which the methods of {@link Map} decode.
  */
 @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
-public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable, SameContent.ComparesItself {
+public final class Rows<K, V> extends AbstractMap<K, V>
+        implements Serializable, ImmutableRows, SameContent.ComparesItself {
 
     private final transient RowTree tree;
 
