@@ -2,7 +2,9 @@ package io.fluxgossip.compatibility.mixed;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
@@ -27,6 +29,9 @@ import reactor.core.scheduler.Scheduler;
 
 /** A {@link TopicNode} of the version whose class loader has loaded this class.  */
 public final class LibraryTopicNode implements TopicNode {
+
+    private static final MergingSpec<CounterTopic<String>> COUNTERS =
+            TopicSpec.counter("counters", Codec.utf8()).expiring(Duration.ofSeconds(20));
 
     private final GossipNode node;
     private final Map<Long, Version> versions = new HashMap<>();
@@ -129,6 +134,16 @@ public final class LibraryTopicNode implements TopicNode {
     @Override
     public Map<String, String> values() {
         return node.topic(spec).snapshot();
+    }
+
+    @Override
+    public void count(String key, long amount) {
+        node.topic(COUNTERS).add(key, amount).block(Duration.ofSeconds(1));
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return node.topic(COUNTERS).snapshot();
     }
 
     @Override

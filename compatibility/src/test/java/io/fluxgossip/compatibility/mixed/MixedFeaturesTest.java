@@ -245,6 +245,66 @@ class MixedFeaturesTest {
         }
     }
 
+    /** Each addition to a counter is another power of four, so one that counts twice sets an odd bit of the sum. */
+    @Test
+    void noCounterIsTooHighInARollingUpdateAndBack() throws IOException {
+        long oddBits = 0xAAAA_AAAA_AAAA_AAAAL;
+        try (VersionLoader today = VersionLoader.ofThisBuild()) {
+            for (long seed : TestSeeds.from(0, SEEDS / 2)) {
+                try (Cluster cluster = new Cluster(seed, 3)) {
+                    List<TopicNode> nodes = new ArrayList<>(cluster.old);
+                    int[] additions = new int[4];
+                    long highest = 0;
+                    cluster.wire.lose(seed % 2 * 0.1);
+                    for (int tick = 1; tick <= 800; tick++) {
+                        if (tick % 100 == 0 && tick <= 600) {
+                            replaceOldest(cluster, nodes, tick <= 300 ? today : release);
+                        }
+                        int key = cluster.random.nextInt(60);
+                        if (key < additions.length && additions[key] < 31) {
+                            nodes.get(cluster.random.nextInt(3)).count("k" + key, 1L << (2 * additions[key]++));
+                        }
+                        cluster.time.advanceTimeBy(ofMillis(200));
+
+                        for (TopicNode node : nodes) {
+                            for (long sum : node.counters().values()) {
+                                assertThat(sum & oddBits)
+                                        .as("seed %d, tick %d, %s", seed, tick, node.id())
+                                        .isZero();
+                                highest = Math.max(highest, Long.bitCount(sum));
+                            }
+                        }
+                    }
+                    assertThat(highest)
+                            .as("additions in one sum, seed %d", seed)
+                            .isGreaterThan(3);
+                }
+            }
+        }
+    }
+
+    /** Starts a node of a version, and then lets the oldest one leave or crash. */
+    private static void replaceOldest(Cluster cluster, List<TopicNode> nodes, VersionLoader version) {
+        String seedName = nodes.getLast().id().split("@", -1)[0];
+        TopicNode added = version.startTopicNode(
+                "later" + cluster.old.size(),
+                List.of(seedName),
+                cluster.wire,
+                cluster.time,
+                cluster.random.nextLong(),
+                true,
+                16);
+        cluster.old.add(added);
+        nodes.add(added);
+        cluster.time.advanceTimeBy(ofSeconds(2));
+        assertThat(added.members()).isNotEmpty();
+        if (cluster.random.nextBoolean()) {
+            nodes.removeFirst().leave();
+        } else {
+            nodes.removeFirst().stop();
+        }
+    }
+
     @Test
     void anObserverGetsTheTopicsOfBothVersionsAndDelaysNoMember() {
         try (Cluster cluster = new Cluster(1)) {

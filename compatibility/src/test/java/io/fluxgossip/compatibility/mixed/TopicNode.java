@@ -62,6 +62,11 @@ public interface TopicNode {
 
     boolean contains(String key);
 
+    /** Adds to a counter of a second topic, whose counters expire 20 s after an addition. */
+    void count(String key, long amount);
+
+    Map<String, Long> counters();
+
     /** Becomes a candidate for a singleton and for the keys of the topic. */
     void runWork(BiFunction<String, Mono<Void>, Mono<?>> work);
 

@@ -150,6 +150,28 @@ class FeatureProviderTest {
     }
 
     @Test
+    void flagThatBecomesUnreadableIsReportedAsChanged() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Topic<String, Object> flags = cluster.node("n1").topic(GossipFeatureProvider.topic("flags"));
+            Topic<String, String> texts = cluster.node("n2").topic(Applications.Flags.FLAGS);
+            texts.put("checkout", "true").block();
+            cluster.runUntilConverged();
+            cluster.runUntil(flags.ready().toFuture()::isDone);
+            Client client = OpenFeatureAPI.getInstance().getClient("unreadable");
+            OpenFeatureAPI.getInstance().setProviderAndWait("unreadable", new GossipFeatureProvider(flags));
+            Queue<String> changed = new ConcurrentLinkedQueue<>();
+            client.onProviderConfigurationChanged(event -> changed.addAll(event.getFlagsChanged()));
+            assertThat(client.getBooleanValue("checkout", false)).isTrue();
+
+            texts.put("checkout", "off").block();
+            cluster.advance(Duration.ofSeconds(1));
+
+            Await.until("the flag is reported", () -> changed.contains("checkout"));
+            assertThat(client.getBooleanValue("checkout", false)).isFalse();
+        }
+    }
+
+    @Test
     void aValueThatIsNoJsonIsAParseError() {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             GossipFeatureProvider provider =
