@@ -11,7 +11,7 @@
 
   <artifactId>gossip-api</artifactId>
   <name>Flux Gossip API</name>
-  <description>The public API, the protocol core, and the node that runs it. Knows no network.</description>
+  <description>The public API, the node that runs the protocol core, and the test kit. Knows no network.</description>
 
   <properties>
     <module.name>io.fluxgossip.api</module.name>
@@ -19,6 +19,10 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.fluxgossip</groupId>
+      <artifactId>gossip-protocol</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
@@ -198,6 +202,7 @@
             </dependencies>
             <configuration>
               <targetClasses>${mutants.classes}</targetClasses>
+              <crossModule>true</crossModule>
               <targetTests>
                 <param>io.fluxgossip.protocol.*</param>
                 <param>io.fluxgossip.simulator.FullTopicTest</param>
@@ -212,6 +217,7 @@
                 <param>io.fluxgossip.streams.WatchTest</param>
               </targetTests>
               <additionalClasspathElements>
+                <element>${maven.multiModuleProjectDirectory}/gossip-protocol/target/test-classes</element>
                 <element>${maven.multiModuleProjectDirectory}/simulator/target/classes</element>
                 <element>${maven.multiModuleProjectDirectory}/simulator/target/test-classes</element>
               </additionalClasspathElements>

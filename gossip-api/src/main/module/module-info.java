@@ -1,5 +1,6 @@
-/** Replicated state for reactive services, spread by gossip. The protocol core stays inside. */
+/** Replicated state for reactive services, spread by gossip. */
 module io.fluxgossip.api {
+    requires transitive io.fluxgossip.protocol;
     requires java.management;
     requires transitive micrometer.core;
     requires transitive micrometer.observation;
@@ -12,17 +13,15 @@ module io.fluxgossip.api {
     requires static com.fasterxml.jackson.annotation;
 
     exports io.fluxgossip;
-    exports io.fluxgossip.model;
     exports io.fluxgossip.storage;
     exports io.fluxgossip.testing;
     exports io.fluxgossip.transport;
-    // for the transport, which carries messages
-    exports io.fluxgossip.model.internal to io.fluxgossip.rsocket;
-    exports io.fluxgossip.protocol.message to io.fluxgossip.rsocket;
-    exports io.fluxgossip.transport.internal to io.fluxgossip.rsocket;
-    // for JournalDump, which reads a journal without a node
-    exports io.fluxgossip.protocol.store to io.fluxgossip.rsocket;
+    // for the transport
+    exports io.fluxgossip.transport.internal to
+            io.fluxgossip.rsocket;
     // for RealTimer, which ends the pauses between pushes
-    exports io.fluxgossip.node to io.fluxgossip.rsocket;
-    exports io.fluxgossip.node.loop to io.fluxgossip.rsocket;
+    exports io.fluxgossip.node to
+            io.fluxgossip.rsocket;
+    exports io.fluxgossip.node.loop to
+            io.fluxgossip.rsocket;
 }

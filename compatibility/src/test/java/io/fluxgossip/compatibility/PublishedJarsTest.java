@@ -31,7 +31,7 @@ class PublishedJarsTest {
         assertThat(descriptors())
                 .noneMatch(ModuleDescriptor::isAutomatic)
                 .extracting(ModuleDescriptor::name)
-                .contains("io.fluxgossip.api", "io.fluxgossip.rsocket");
+                .contains("io.fluxgossip.protocol", "io.fluxgossip.api", "io.fluxgossip.rsocket");
     }
 
     /** Maven and Docker copy the mode, and an image usually runs as another user. Only the umask may restrict it. */
@@ -61,6 +61,16 @@ class PublishedJarsTest {
         assertThat(required)
                 .contains("io.netty.common")
                 .allMatch(name -> available.find(name).isPresent(), "is on the module path");
+    }
+
+    @Test
+    void protocolExportsOnlyItsModelToApplications() {
+        ModuleDescriptor protocol = PublishedJar.descriptor(Build.jar("gossip-protocol"));
+
+        assertThat(protocol.exports())
+                .filteredOn(exported -> !exported.isQualified())
+                .extracting(ModuleDescriptor.Exports::source)
+                .containsExactly("io.fluxgossip.model");
     }
 
     /** javac cannot know these modules, since they are compiled later. */

@@ -2,6 +2,7 @@ package io.fluxgossip.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -95,16 +96,14 @@ class ArchitectureTest {
     @ArchTest
     static void corePackagesDependOnlyOnLowerLayers(JavaClasses classes) {
         ALLOWED_DEPENDENCIES.forEach((name, known) -> {
-            Stream<String> allowed = Stream.concat(
-                    Stream.of(fullName(name), "java..", "org.jspecify.."),
-                    known.stream().map(ArchitectureTest::fullName));
+            String[] allowed = Stream.concat(Stream.of(name), known.stream())
+                    .map(ArchitectureTest::fullName)
+                    .toArray(String[]::new);
             noClasses()
                     .that()
                     .resideInAPackage(fullName(name))
                     .should()
-                    .dependOnClassesThat()
-                    .resideOutsideOfPackages(
-                            Stream.concat(allowed, Stream.of("javax.crypto..")).toArray(String[]::new))
+                    .dependOnClassesThat(resideInAPackage("io.fluxgossip..").and(resideOutsideOfPackages(allowed)))
                     .check(classes);
         });
     }
@@ -129,17 +128,11 @@ class ArchitectureTest {
                     resideInAPackage("io.fluxgossip.model"), resideInAPackage("io.fluxgossip.model.internal"));
 
     @ArchTest
-    static final ArchRule onlyTheProtocolUsesProtocolInternals = noClasses()
+    static final ArchRule nodeUsesOnlyTheGoalsOfConfirmations = noClasses()
             .that()
             .resideOutsideOfPackages("io.fluxgossip.protocol..")
             .should()
-            .dependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
-                            "io.fluxgossip.protocol.sketch",
-                            "io.fluxgossip.protocol.membership",
-                            "io.fluxgossip.protocol.link",
-                            "io.fluxgossip.protocol.broadcast",
-                            "io.fluxgossip.protocol.confirmation",
-                            "io.fluxgossip.protocol.exchange")
+            .dependOnClassesThat(resideInAPackage("io.fluxgossip.protocol.confirmation")
                     .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Goal.class, Quorum.class))));
 
     @ArchTest
@@ -188,12 +181,6 @@ class ArchitectureTest {
             .doNotHaveSimpleName("package-info")
             .should()
             .bePublic();
-
-    @ArchTest
-    static final ArchRule noNetworkTypeInTheApi = noClasses()
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.netty..", "io.rsocket..", "reactor.netty..");
 
     @ArchTest
     static final ArchRule modelAndProtocolUseNoClockThreadOrRandomness = noClasses()

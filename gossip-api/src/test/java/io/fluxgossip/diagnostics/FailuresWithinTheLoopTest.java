@@ -11,8 +11,8 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
-import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.fixtures.ScriptedPeer;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.node.NodeInternals;
@@ -35,7 +35,7 @@ class FailuresWithinTheLoopTest {
     private final RuntimeException fault = new IllegalStateException("deliberate");
 
     private void failWithinTheLoop(GossipNode node) {
-        Loop loop = (Loop) Internals.field(Internals.field(node, "engine"), "loop");
+        Loop loop = (Loop) PrivateFields.read(PrivateFields.read(node, "engine"), "loop");
         loop.submit(() -> {
             throw fault;
         });

@@ -11,6 +11,7 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
@@ -132,8 +133,8 @@ class EventHeapTest {
     private static void largeEventsFillChunksThatG1DoesNotCopy(SimulatedCluster cluster) {
         List<EventTopic<String>> topics = open(cluster, 1);
         publish(cluster, topics, 60, 600, number -> KILOBYTE.repeat(3));
-        Map<?, ?> chunks =
-                (Map<?, ?>) Internals.field(Internals.replicaOf(topics.get(0)).packedEvents(), "chunks");
+        Map<?, ?> chunks = (Map<?, ?>)
+                PrivateFields.read(Internals.replicaOf(topics.get(0)).packedEvents(), "chunks");
         assertThat(chunks.size())
                 .as("chunks of 2 MiB have 690 events")
                 .isBetween(1, topics.get(0).size() / 200);

@@ -9,6 +9,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.fixtures.SlowSlices;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.protocol.message.Message;
@@ -117,7 +118,7 @@ class LongRepairsTest {
 
     private static int openSnapshots(Replica replica) {
         return replica.histories().values().stream()
-                .mapToInt(history -> ((List<?>) Internals.field(history, "snapshots")).size())
+                .mapToInt(history -> ((List<?>) PrivateFields.read(history, "snapshots")).size())
                 .sum();
     }
 }

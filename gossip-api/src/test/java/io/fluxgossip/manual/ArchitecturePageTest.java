@@ -23,6 +23,7 @@ class ArchitecturePageTest {
     private static final Path ROOT = Path.of("..");
     private static final Path PAGE = ROOT.resolve("docs/internals/architecture.md");
     private static final List<String> MODULES = List.of(
+            "gossip-protocol",
             "gossip-api",
             "simulator",
             "gossip-rsocket",

@@ -24,7 +24,7 @@ class StormQuotationsTest {
 
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES =
-            List.of("gossip-api", "gossip-rsocket", "simulator", "benchmarks", "compatibility");
+            List.of("gossip-protocol", "gossip-api", "gossip-rsocket", "simulator", "benchmarks", "compatibility");
 
     /** Matches literals as well as comments, so that a comment mark within a literal begins no comment. */
     private static final Pattern LITERAL_OR_COMMENT = Pattern.compile(

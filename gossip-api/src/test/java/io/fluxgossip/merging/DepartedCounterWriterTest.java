@@ -10,6 +10,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.node.topic.LocalTopic;
@@ -82,9 +83,9 @@ class DepartedCounterWriterTest {
         cluster.advance(ofMinutes(2));
 
         Object store = ((LocalTopic<?, ?>) counters).store();
-        HashTrie<?, ?> keys = (HashTrie<?, ?>) Internals.field(Internals.field(store, "snapshot"), "keys");
+        HashTrie<?, ?> keys = (HashTrie<?, ?>) PrivateFields.read(PrivateFields.read(store, "snapshot"), "keys");
         List<Entry> changedCells = new ArrayList<>();
-        keys.forEach((_, key) -> changedCells.add((Entry) Internals.field(key, "changedCell")));
+        keys.forEach((_, key) -> changedCells.add((Entry) PrivateFields.read(key, "changedCell")));
         assertThat(changedCells).hasSize(COUNTERS).allMatch(Internals.replicaOf(counters)::holds);
     }
 }

@@ -15,9 +15,9 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.ForwardingJournal;
-import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.fixtures.Latches;
 import io.fluxgossip.fixtures.NoNetwork;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.StorageException;
@@ -409,7 +409,7 @@ class StorageFaultsTest {
         try (GossipNode node = Objects.requireNonNull(own.start(new NoNetwork()).block(limit))) {
             time.advanceTimeBy(Duration.ofMinutes(6));
             readings = records -> records.delaySubscription(Duration.ofMillis(20));
-            Loop loop = (Loop) Internals.field(node.topic(SPEC), "loop");
+            Loop loop = (Loop) PrivateFields.read(node.topic(SPEC), "loop");
             CountDownLatch busy = new CountDownLatch(1);
             Thread.ofPlatform()
                     .start(() -> loop.run(() -> {

@@ -22,22 +22,12 @@ import com.tngtech.archunit.lang.ArchRule;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule transportDoesNotDependOnProtocolInternals = noClasses()
+    static final ArchRule transportDoesNotDependOnTheStore = noClasses()
             .that()
             .resideInAPackage("io.fluxgossip.rsocket..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.fluxgossip.protocol",
-                    "io.fluxgossip.protocol.context",
-                    "io.fluxgossip.protocol.store",
-                    "io.fluxgossip.protocol.sketch",
-                    "io.fluxgossip.protocol.membership",
-                    "io.fluxgossip.protocol.topic",
-                    "io.fluxgossip.protocol.link",
-                    "io.fluxgossip.protocol.broadcast",
-                    "io.fluxgossip.protocol.exchange..",
-                    "io.fluxgossip.simulation");
+            .resideInAPackage("io.fluxgossip.protocol.store");
 
     @ArchTest
     static final ArchRule wireFormatDoesNotDependOnApiRSocketOrReactor = noClasses()

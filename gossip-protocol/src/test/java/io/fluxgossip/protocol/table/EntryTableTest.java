@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
@@ -190,8 +190,8 @@ class EntryTableTest {
                 .sorted(Comparator.comparing(EntryPage::hash, Integer::compareUnsigned))
                 .forEach(key -> table.put(entry(key, 1)));
 
-        assertThat((Iterable<?>) Internals.field(table, "pages"))
-                .map(page -> (int) Internals.field(page, "size"))
+        assertThat((Iterable<?>) PrivateFields.read(table, "pages"))
+                .map(page -> (int) PrivateFields.read(page, "size"))
                 .allMatch(size -> size < 4_000);
     }
 }

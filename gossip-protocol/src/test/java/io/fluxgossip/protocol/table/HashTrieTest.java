@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.fixtures.TestSeeds;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -138,7 +138,7 @@ class HashTrieTest {
             for (Key key : toTake) {
                 one = one.withValueFrom(other, key);
             }
-            assertThat(Internals.field(one, "root")).isSameAs(Internals.field(other, "root"));
+            assertThat(PrivateFields.read(one, "root")).isSameAs(PrivateFields.read(other, "root"));
         });
     }
 }
