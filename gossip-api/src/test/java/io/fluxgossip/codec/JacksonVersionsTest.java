@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxgossip.Codec;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import java.math.BigDecimal;
@@ -176,7 +177,7 @@ class JacksonVersionsTest {
 
     /** Loads the classes of the library and of this test again, and hides some others. */
     private static URLClassLoader without(String hidden) {
-        URL[] own = Stream.of(Codec.class, Tea.class)
+        URL[] own = Stream.of(Bytes.class, Codec.class, Tea.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         return new URLClassLoader(own, new ClassLoader(Codec.class.getClassLoader()) {

@@ -296,8 +296,10 @@ class CodecsPageTest extends PageExamples {
     /** Spring lists the methods of each bean, and those of a codec name classes of Jackson 3. */
     @Test
     void codecAsABeanFailsWithoutJackson3AsTroubleshootingSays() throws IOException {
-        URL library = Codec.class.getProtectionDomain().getCodeSource().getLocation();
-        try (URLClassLoader withoutJackson = new URLClassLoader(new URL[] {library}, null)) {
+        URL[] library = Stream.of(Bytes.class, Codec.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader withoutJackson = new URLClassLoader(library, null)) {
             assertThatThrownBy(
                             () -> ReflectionUtils.getDeclaredMethods(withoutJackson.loadClass(Codec.class.getName())))
                     .hasStackTraceContaining("NoClassDefFoundError: tools/jackson/");
