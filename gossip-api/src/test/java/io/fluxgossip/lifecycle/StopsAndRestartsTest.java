@@ -166,6 +166,25 @@ class StopsAndRestartsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaveWaitsForTheStartOfAMemberThatHasNoTopicYet(boolean opens) {
+        cluster.node("n1").topic(SPEC).put("tea", "paid").block();
+        cluster.advance(ofMinutes(1));
+        GossipNode successor = cluster.add("n3");
+        cluster.advance(ofSeconds(1));
+
+        CompletableFuture<?> leave = cluster.node("n1").leave().toFuture();
+        cluster.advance(ofSeconds(2));
+
+        assertThat(leave).isNotDone();
+        Topic<String, String> opened =
+                successor.topic(opens ? SPEC : TopicSpec.of("other", Codec.utf8(), Codec.utf8()));
+        assertThat(cluster.runUntil(leave::isDone)).isLessThan(ofSeconds(opens ? 1 : 8));
+        assertThat(leave).isCompleted();
+        assertThat(opened.containsKey("tea")).isEqualTo(opens);
+    }
+
     @Test
     void nodeThatStartedWithTheOthersLeavesItsOwnTopicAtOnce() {
         cluster.node("n1").topic(SPEC).put("tea", "paid").block();

@@ -285,8 +285,12 @@ final class Handover implements Wait.Machine {
 
     /** Later writes are left to the next transfer, which begins when this one is done. */
     private boolean awaitsLostHolder(OutboundCatchUp catchUp) {
-        return (stakes.awaitedNames(catchUp.topic).findAny().isPresent()
-                        || stakes.successorsWithout(catchUp.topic).findAny().isPresent())
+        List<NodeId> successors = stakes.successorsWithout(catchUp.topic).toList();
+        successors.stream()
+                .map(stakes::startEndMillis)
+                .filter(millis -> millis > wait.now())
+                .forEach(wait::wakeAt);
+        return (stakes.awaitedNames(catchUp.topic).findAny().isPresent() || !successors.isEmpty())
                 && !LastCopy.of(catchUp).isReplaced(catchUp::holdsValues)
                 && stakes.isAtStake(catchUp.topic, catchUp);
     }

@@ -1,11 +1,13 @@
 package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.Audits.LostHolder;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * have missed writes, or the caller has chosen a time to wait for them.
  */
 record Stakes(
-        CoreContext context, QuorumMembers members, ConnectionPool links, KnownCopies copies, HandoverTerms terms) {
+        CoreContext context,
+        QuorumMembers members,
+        ConnectionPool links,
+        Topics open,
+        KnownCopies copies,
+        HandoverTerms terms) {
 
     /** Time after its failure for which a holder counts as restarting. */
     private static final long RESTART_MILLIS = 60_000;
@@ -26,8 +33,8 @@ record Stakes(
     /** Time after its failure for which a silent holder that has missed writes is awaited, as it may be cut off. */
     private static final long RETURN_MILLIS = 3_600_000;
 
-    /** A member that has started this much later than this node was not started together with it. */
-    private static final long SUCCESSOR_MILLIS = 10_000;
+    /** Time that a start may take: nodes that start within it start together, and have opened their topics by then. */
+    private static final long START_MILLIS = 10_000;
 
     /** @param latest the transfer of the last writes; null if none has begun */
     boolean isAtStake(OpenTopic topic, @Nullable OutboundCatchUp latest) {
@@ -78,19 +85,33 @@ record Stakes(
     }
 
     /**
-     * Returns the members that may be meant to replace this node, and have not opened a topic that they may write. A
-     * topic that this node has opened at its start has none, since a successor would have done the same.
+     * Returns the members that may be meant to replace this node, and have not opened a topic that they may write. If
+     * this node has opened the topic at its start, a successor does the same, so only a starting member counts.
      */
     Stream<NodeId> successorsWithout(OpenTopic topic) {
-        if (terms.onlyTopic() != null
-                || context.isObserver()
-                || !terms.isOnDemand().test(topic.name())) {
+        if (terms.onlyTopic() != null || context.isObserver()) {
             return Stream.empty();
         }
+        boolean isOnDemand = terms.isOnDemand().test(topic.name());
         return members.present().all().stream()
-                .filter(member -> member.generation() > context.self().generation() + SUCCESSOR_MILLIS)
+                .filter(member -> member.generation() > context.self().generation() + START_MILLIS)
                 .filter(member -> members.isStaying(member) && topic.mayWrite(member))
-                .filter(topic.holders()::lacks);
+                .filter(topic.holders()::lacks)
+                .filter(member -> isOnDemand || isStarting(member));
+    }
+
+    /** Returns whether a member is new, and has opened none of the application's topics that this node has. */
+    private boolean isStarting(NodeId member) {
+        return context.nowMillis() < startEndMillis(member)
+                && open.all().stream()
+                        .filter(topic -> !topic.name().equals(Rights.MODES)
+                                && terms.matters().test(topic.name()))
+                        .noneMatch(topic -> topic.holders().holds(member));
+    }
+
+    /** Returns the time from which a member no longer counts as starting. */
+    long startEndMillis(NodeId member) {
+        return members.statusSinceMillis(member) + START_MILLIS;
     }
 
     /** Returns whether there are silent or failed holders, and none of them has received all writes. */

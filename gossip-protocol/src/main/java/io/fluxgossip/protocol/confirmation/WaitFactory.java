@@ -224,7 +224,7 @@ final class WaitFactory {
                 survey,
                 roundTrips,
                 topic -> outbound(wait, waitsOf(topic)),
-                new Stakes(context, quorumMembers, links, copies, terms));
+                new Stakes(context, quorumMembers, links, topics, copies, terms));
     }
 
     private OutboundCatchUp outbound(Wait wait, TopicWaits topic) {

@@ -89,6 +89,12 @@ public final class QuorumMembers {
         return selection.neighboursOf(member);
     }
 
+    /** Returns the time at which this node has learnt of a member's present status; 0 if it is unknown. */
+    public long statusSinceMillis(NodeId member) {
+        MemberTable.Row row = table.get(member);
+        return row == null ? 0 : row.sinceMillis();
+    }
+
     public boolean isAlive(NodeId member) {
         return peers.contains(member) && !table.isSuspected(member);
     }
