@@ -146,7 +146,9 @@ public final class GossipAutoConfiguration {
             RSocketGossip node =
                     ConfiguredNode.of(cluster, settings, areSeedsOfDns, bundles).node();
             if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings)) {
-                node = node.node(spec -> spec.joinWithin(LOCAL_JOIN).joinUnansweredWithin(LOCAL_UNANSWERED));
+                Duration join = Objects.requireNonNullElse(settings.joinTimeout(), LOCAL_JOIN);
+                Duration unanswered = Objects.requireNonNullElse(settings.joinUnansweredTimeout(), LOCAL_UNANSWERED);
+                node = node.node(spec -> spec.joinWithin(join).joinUnansweredWithin(unanswered));
             }
             if (settings.strict()) {
                 node = node.node(NodeSpec::strict);

@@ -56,14 +56,12 @@ final class SeedSettings {
         throw new MutuallyExclusiveConfigurationPropertiesException(List.of(SEEDS, DNS), List.of(SEEDS, DNS));
     }
 
-    /** Whether this node and its seeds are on loopback, a seed has its port, and no limit for joining is set. */
+    /** Whether this node and its seeds are on loopback, and a seed has its port. */
     static boolean areOnThisMachine(GossipProperties settings) {
         List<String> seeds = Objects.requireNonNullElse(settings.seeds(), List.of());
         String bind = Objects.requireNonNullElse(settings.bind(), "");
         return Stream.concat(seeds.stream(), Stream.of(bind)).allMatch(LOOPBACK.asMatchPredicate())
-                && seeds.stream().anyMatch(seed -> seed.endsWith(bind.substring(bind.lastIndexOf(':'))))
-                && settings.joinUnansweredTimeout() == null
-                && settings.joinTimeout() == null;
+                && seeds.stream().anyMatch(seed -> seed.endsWith(bind.substring(bind.lastIndexOf(':'))));
     }
 
     private static boolean contains(ConfigurationPropertySource source, String name) {

@@ -4,10 +4,14 @@ import io.fluxgossip.GossipNode;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
@@ -27,10 +31,12 @@ final class StartingJobs implements TaskScheduler {
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final TaskScheduler scheduler;
+    private final StateArrival state;
     private final Mono<Boolean> hasState;
 
-    private StartingJobs(TaskScheduler scheduler, Mono<Boolean> hasState) {
+    private StartingJobs(TaskScheduler scheduler, StateArrival state, Mono<Boolean> hasState) {
         this.scheduler = scheduler;
+        this.state = state;
         this.hasState = hasState;
     }
 
@@ -41,7 +47,7 @@ final class StartingJobs implements TaskScheduler {
             return;
         }
         Mono<Boolean> hasState = Mono.fromFuture(state.outcome(), /* suppressCancel= */ true);
-        jobs.setTaskScheduler(new StartingJobs(scheduler, hasState));
+        jobs.setTaskScheduler(new StartingJobs(scheduler, state, hasState));
         if (jobs.hasTasks()) {
             Mono.delay(warnAfter).takeUntilOther(hasState).subscribe(_ -> warnOfWait(warnAfter));
         }
@@ -61,8 +67,10 @@ final class StartingJobs implements TaskScheduler {
     }
 
     @Override
-    public ScheduledFuture<?> schedule(Runnable job, Trigger trigger) {
-        return later(job, () -> scheduler.schedule(job, trigger));
+    public @Nullable ScheduledFuture<?> schedule(Runnable job, Trigger trigger) {
+        return state.hasArrived()
+                ? scheduler.schedule(job, trigger)
+                : postponed(job, () -> scheduler.schedule(job, trigger));
     }
 
     @Override
@@ -90,8 +98,12 @@ final class StartingJobs implements TaskScheduler {
         return later(job, () -> scheduler.scheduleWithFixedDelay(job, delay));
     }
 
+    private ScheduledFuture<?> later(Runnable job, Supplier<ScheduledFuture<?>> scheduling) {
+        return state.hasArrived() ? scheduling.get() : postponed(job, scheduling);
+    }
+
     /** The scheduler may have to look up a bean, so it is not called on a thread of the node. */
-    private ScheduledFuture<?> later(Runnable job, Supplier<@Nullable ScheduledFuture<?>> scheduling) {
+    private ScheduledFuture<?> postponed(Runnable job, Supplier<? extends @Nullable ScheduledFuture<?>> scheduling) {
         Postponed postponed = new Postponed();
         hasState.filter(Boolean::booleanValue)
                 .publishOn(Schedulers.boundedElastic())
@@ -100,26 +112,55 @@ final class StartingJobs implements TaskScheduler {
         return postponed;
     }
 
-    /** A job that may not be scheduled yet. Spring only cancels it, and asks for the time of its next run. */
-    private static final class Postponed extends CompletableFuture<Void> implements ScheduledFuture<Void> {
+    /** A job that may not be scheduled yet. */
+    private static final class Postponed implements ScheduledFuture<@Nullable Object> {
 
-        private @Nullable ScheduledFuture<?> begun;
+        /** Completes with the scheduler's future, or with null if the job is never due. */
+        private final CompletableFuture<@Nullable ScheduledFuture<?>> begun = new CompletableFuture<>();
 
-        synchronized void begin(Supplier<@Nullable ScheduledFuture<?>> scheduling) {
-            if (!isCancelled()) {
-                begun = scheduling.get();
+        synchronized void begin(Supplier<? extends @Nullable ScheduledFuture<?>> scheduling) {
+            if (!begun.isCancelled()) {
+                begun.complete(scheduling.get());
             }
+        }
+
+        private Optional<ScheduledFuture<?>> scheduled() {
+            return begun.state() == State.SUCCESS ? Optional.ofNullable(begun.resultNow()) : Optional.empty();
         }
 
         @Override
         public synchronized boolean cancel(boolean mayInterrupt) {
-            super.cancel(mayInterrupt);
-            return begun == null || begun.cancel(mayInterrupt);
+            return scheduled().map(job -> job.cancel(mayInterrupt)).orElseGet(() -> begun.cancel(mayInterrupt));
         }
 
         @Override
-        public synchronized long getDelay(TimeUnit unit) {
-            return begun == null ? 0 : begun.getDelay(unit);
+        public boolean isCancelled() {
+            return scheduled().map(Future::isCancelled).orElseGet(begun::isCancelled);
+        }
+
+        @Override
+        public boolean isDone() {
+            return begun.isDone() && scheduled().map(Future::isDone).orElse(true);
+        }
+
+        @Override
+        public @Nullable Object get() throws InterruptedException, ExecutionException {
+            ScheduledFuture<?> job = begun.get();
+            return job == null ? null : job.get();
+        }
+
+        @Override
+        public @Nullable Object get(long timeout, TimeUnit unit)
+                throws InterruptedException, ExecutionException, TimeoutException {
+            long startNanos = System.nanoTime();
+            ScheduledFuture<?> job = begun.get(timeout, unit);
+            long leftNanos = unit.toNanos(timeout) - (System.nanoTime() - startNanos);
+            return job == null ? null : job.get(leftNanos, TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public long getDelay(TimeUnit unit) {
+            return scheduled().map(job -> job.getDelay(unit)).orElse(0L);
         }
 
         @Override

@@ -9,7 +9,10 @@ import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.BeanFactory;
@@ -58,6 +61,9 @@ class StartingRequestsTest {
 
         private static final Duration WAIT = Duration.ofMillis(50);
 
+        /** A job that the application has scheduled itself. */
+        private volatile @Nullable Future<?> ownJob;
+
         @Bean
         StateArrival state(ConfigurableApplicationContext context) {
             return new StateArrival(context);
@@ -70,7 +76,10 @@ class StartingRequestsTest {
 
         @Bean
         SchedulingConfigurer jobs(StateArrival state) {
-            return jobs -> StartingJobs.postpone(jobs, state, WAIT);
+            return jobs -> {
+                StartingJobs.postpone(jobs, state, WAIT);
+                ownJob = Objects.requireNonNull(jobs.getScheduler()).schedule(() -> {}, Instant.now());
+            };
         }
     }
 
@@ -84,7 +93,12 @@ class StartingRequestsTest {
     }
 
     private static @Nullable String get(AssertableReactiveWebApplicationContext context, String path) {
+        return get(context, path, "browser");
+    }
+
+    private static @Nullable String get(AssertableReactiveWebApplicationContext context, String path, String agent) {
         return Applications.client(context.getSourceApplicationContext())
+                .headers(headers -> headers.set("User-Agent", agent))
                 .get()
                 .uri(path)
                 .responseSingle((response, body) -> body.asString()
@@ -103,6 +117,9 @@ class StartingRequestsTest {
                 assertThat(get(context, "/actuator")).startsWith("200");
                 log.await("If such a method supplies the seeds", "Seeds.lookedUp");
                 assertThat(job).isNotDone();
+                Future<?> ownJob = context.getBean(ShortWaits.class).ownJob;
+                assertThat(ownJob).isNotDone();
+                assertThat(get(context, "/count", "kube-probe/1.36")).isEqualTo("200 0");
 
                 try (GossipNode holder = RSocketGossip.cluster("shop").startNow(Applications.LIMIT)) {
                     holder.topic(Applications.Flags.FLAGS).put("sale", "on").block(Applications.LIMIT);
@@ -111,6 +128,7 @@ class StartingRequestsTest {
                             .seeds(Seeds.fixed(holder.address()))
                             .startNow(Applications.LIMIT)) {
                         assertThat(job).succeedsWithin(Applications.LIMIT).isEqualTo(1);
+                        assertThat(ownJob).succeedsWithin(Applications.LIMIT);
                         assertThat(get(context, "/count")).isEqualTo("200 1");
                         assertThat(seed.currentMembers()).isNotEmpty();
                     }
