@@ -14,6 +14,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Mode;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -235,6 +237,27 @@ class TrackTest {
         older.dispose();
         cluster.advance(ofMinutes(6));
         assertThat(there.keys()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "sync(100ms)", "async(1s)"})
+    void keyStaysWhenOneOfTwoSimultaneousSubscriptionsEndsAtOnce(String mode) {
+        cluster.latency(ofMillis(1), ofMillis(20));
+        cluster.await(here.switchTo(Mode.parse(mode), Scope.CLUSTER));
+        cluster.advance(ofSeconds(5));
+        SplittableRandom random = new SplittableRandom(TestSeeds.one());
+
+        for (int user = 0; user < 100; user++) {
+            here.track("u" + user, "online", ofSeconds(10), Flux.never()).subscribe();
+            cluster.advance(ofMillis(random.nextInt(1, 30)));
+            Disposable brief = there.track("u" + user, "online", ofSeconds(10), Flux.never())
+                    .subscribe();
+            cluster.advance(ofMillis(random.nextInt(30)));
+            brief.dispose();
+        }
+        cluster.advance(ofMinutes(1));
+
+        assertThat(there.keys()).hasSize(100);
     }
 
     @Test

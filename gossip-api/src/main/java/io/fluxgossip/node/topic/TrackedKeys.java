@@ -160,7 +160,7 @@ final class TrackedKeys {
                     && entry.writtenMillis() - entry.seenMillis() > previous.writtenMillis();
             return previous.origin().equals(entry.origin())
                     ? hasSameValue || !entry.isShown()
-                    : followsUnseenWrite
+                    : (followsUnseenWrite || entry.isConcurrentWith(previous))
                             && !entry.isOwned()
                             && (hasSameValue || entry.ttlMillis() % 1_000 == MARK_MILLIS);
         }
