@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -130,13 +129,21 @@ public final class CheckedJson<T> {
         return JsonTree.includes(before, after) && JsonTree.includes(after, before);
     }
 
-    /** Returns whether a key that was decoded from these bytes is written with the same properties, at any depth. */
-    public boolean writesTheNamesOf(Bytes stored, T key) {
-        Set<String> names = format.trees().namesIn(stored.toArray());
-        Predicate<byte[]> hasTheNames = own -> format.trees().namesIn(own).equals(names);
-        return hasTheNames.test(format.write(key))
-                || hasTheNames.test(valueFormat().write(key))
-                || format.otherEncodingsOf(key).stream().anyMatch(hasTheNames);
+    /**
+     * Returns whether a key that was decoded from these bytes is written with the same properties, in the same order
+     * unless that is open. The values are not compared, since decoding may normalize them, as it does with time zones.
+     */
+    public boolean writesTheShapeOf(Bytes stored, T key) {
+        byte[] document = stored.toArray();
+        byte[] written = format.write(key);
+        if (Arrays.equals(written, document)) {
+            return true;
+        }
+        List<String> shape = format.trees().shapeOf(document);
+        boolean isOrderOpen = hasOpenOrder(key, stored);
+        return Stream.concat(Stream.of(written, valueFormat().write(key)), format.otherEncodingsOf(key).stream())
+                .map(format.trees()::shapeOf)
+                .anyMatch(own -> isOrderOpen ? Set.copyOf(own).equals(Set.copyOf(shape)) : own.equals(shape));
     }
 
     private JsonFormat<T> valueFormat() {

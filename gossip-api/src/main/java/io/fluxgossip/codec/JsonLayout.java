@@ -1,43 +1,78 @@
 package io.fluxgossip.codec;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the annotations, of both versions of Jackson, by which an object of JSON is not simply one of its class. */
 final class JsonLayout {
 
-    private static final PerClass<List<Class<?>>> UNWRAPPED = new PerClass<>(JsonLayout::findUnwrapped);
+    /** An object whose properties are written among those of its owner, with names between a prefix and a suffix. */
+    record Unwrapped(Class<?> type, String prefix, String suffix) {}
+
+    /**
+     * A class that stands in for the subtypes that this version does not know.
+     *
+     * @param property the property with the name of the subtype; empty for the default
+     * @param ownNames the names that are listed for this class
+     */
+    record Fallback(Class<?> type, String property, Set<String> ownNames) {}
+
+    private static final PerClass<List<Unwrapped>> UNWRAPPED = new PerClass<>(JsonLayout::findUnwrapped);
+    private static final PerClass<List<Fallback>> FALLBACKS = new PerClass<>(JsonLayout::findFallbacks);
 
     private JsonLayout() {}
 
-    /** Returns whether a class stands in for the subtypes that this version does not know. */
-    static boolean isFallback(@Nullable Class<?> type) {
-        return withSupertypes(type)
-                .map(base -> base.getAnnotation(JsonTypeInfo.class))
-                .anyMatch(info -> info != null && info.defaultImpl() == type);
+    /** Returns the fallbacks that a class, its supertypes and its properties name. */
+    static List<Fallback> fallbacksIn(Class<?> type) {
+        return FALLBACKS.get(type);
     }
 
-    /** Returns the classes whose properties are written among those of this one. */
-    static List<Class<?>> unwrappedIn(Class<?> type) {
+    private static List<Fallback> findFallbacks(Class<?> type) {
+        return withSupertypes(type)
+                .flatMap(base -> Stream.concat(Stream.of(base), propertiesOf(base)))
+                .filter(annotated -> annotated.isAnnotationPresent(JsonTypeInfo.class))
+                .map(JsonLayout::fallbackOf)
+                .toList();
+    }
+
+    private static Fallback fallbackOf(AnnotatedElement annotated) {
+        JsonTypeInfo info = annotated.getAnnotation(JsonTypeInfo.class);
+        Set<String> names = Stream.ofNullable(annotated.getAnnotation(JsonSubTypes.class))
+                .flatMap(subtypes -> Stream.of(subtypes.value()))
+                .filter(subtype -> subtype.value() == info.defaultImpl())
+                .flatMap(subtype -> Stream.concat(Stream.of(subtype.name()), Stream.of(subtype.names())))
+                .collect(Collectors.toSet());
+        return new Fallback(info.defaultImpl(), info.property(), names);
+    }
+
+    static List<Unwrapped> unwrappedIn(Class<?> type) {
         return UNWRAPPED.get(type);
     }
 
-    private static List<Class<?>> findUnwrapped(Class<?> type) {
+    private static List<Unwrapped> findUnwrapped(Class<?> type) {
         return withSupertypes(type)
-                .flatMap(base -> Stream.<Class<?>>concat(
-                        Stream.of(base.getDeclaredFields())
-                                .filter(field -> field.isAnnotationPresent(JsonUnwrapped.class))
-                                .map(Field::getType),
-                        Stream.of(base.getDeclaredMethods())
-                                .filter(method -> method.isAnnotationPresent(JsonUnwrapped.class)
-                                        && method.getParameterCount() == 0)
-                                .map(Method::getReturnType)))
+                .flatMap(JsonLayout::propertiesOf)
+                .filter(property -> property.isAnnotationPresent(JsonUnwrapped.class))
+                .map(property -> new Unwrapped(
+                        property instanceof Method getter ? getter.getReturnType() : ((Field) property).getType(),
+                        property.getAnnotation(JsonUnwrapped.class).prefix(),
+                        property.getAnnotation(JsonUnwrapped.class).suffix()))
                 .toList();
+    }
+
+    private static Stream<AnnotatedElement> propertiesOf(Class<?> type) {
+        return Stream.concat(
+                Stream.of(type.getDeclaredFields()),
+                Stream.of(type.getDeclaredMethods()).filter(method -> method.getParameterCount() == 0));
     }
 
     static Stream<Class<?>> withSupertypes(@Nullable Class<?> type) {

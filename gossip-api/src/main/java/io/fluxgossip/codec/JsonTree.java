@@ -67,10 +67,19 @@ public record JsonTree(TokenStreamFactory syntax) {
         return read(document, Map.of(), (_, _) -> {});
     }
 
-    Set<String> namesIn(byte[] document) {
-        return allObjectsOf(read(document))
-                .flatMap(object -> object.values.keySet().stream())
-                .collect(Collectors.toSet());
+    /** Returns the path of each value in a document and whether it is a text, in their order. */
+    List<String> shapeOf(byte[] document) {
+        return shapeOf("", read(document)).toList();
+    }
+
+    private static Stream<String> shapeOf(String path, Object part) {
+        return switch (part) {
+            case Properties object ->
+                object.values.entrySet().stream()
+                        .flatMap(property -> shapeOf(path + "/" + property.getKey(), property.getValue()));
+            case Elements array -> array.values.stream().flatMap(element -> shapeOf(path + "[]", element));
+            default -> Stream.of(path + (part instanceof String ? " text" : ""));
+        };
     }
 
     /** Returns the tree of a value, with the classes of its parts. */

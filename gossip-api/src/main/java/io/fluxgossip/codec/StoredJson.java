@@ -1,5 +1,7 @@
 package io.fluxgossip.codec;
 
+import io.fluxgossip.codec.JsonLayout.Fallback;
+import io.fluxgossip.codec.JsonLayout.Unwrapped;
 import io.fluxgossip.codec.JsonTree.Elements;
 import io.fluxgossip.codec.JsonTree.Properties;
 import java.util.ArrayList;
@@ -8,9 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * A stored value that may have properties which this version of the application does not know. It finds the part to
@@ -25,6 +29,9 @@ public final class StoredJson {
     private final JsonTree.Written known;
 
     private final Map<Class<?>, Map<String, String>> namesByClass = new HashMap<>();
+
+    /** The fallbacks that the classes of the parts so far have named. */
+    private final Map<Class<?>, Fallback> fallbacks = new HashMap<>();
 
     private StoredJson(JsonFormat<?> format, Object stored, JsonTree.Written known) {
         this.format = format;
@@ -57,13 +64,16 @@ public final class StoredJson {
 
     private void attach(Object stored, @Nullable Object known) {
         if (stored instanceof Properties all && known instanceof Properties read) {
+            Fallback fallback = fallbackFor(read);
             all.values().forEach((name, value) -> {
                 String property = read.type() == null || read.values().containsKey(name)
                         ? name
                         : namesByClass
                                 .computeIfAbsent(read.type(), this::namesOf)
                                 .get(name);
-                if (isTypeName(read, name) && !value.equals(read.values().get(name))) {
+                if (fallback != null
+                        && isTypeName(fallback, read, name)
+                        && isForeign(fallback, value, read.values().get(name))) {
                     throw unknownSubtype(read);
                 }
                 if (property == null) {
@@ -75,28 +85,53 @@ public final class StoredJson {
         } else if (stored instanceof Elements all && known instanceof Elements read) {
             if (read.values().size() == 2
                     && read.values().getLast() instanceof Properties wrapped
-                    && read.values().getFirst() instanceof String typeName
-                    && JsonLayout.isFallback(wrapped.type())
-                    && !all.values().contains(typeName)) {
-                throw unknownSubtype(wrapped);
+                    && read.values().getFirst() instanceof String typeName) {
+                Fallback fallback = fallbackFor(wrapped);
+                if (fallback != null && all.values().stream().allMatch(name -> isForeign(fallback, name, typeName))) {
+                    throw unknownSubtype(wrapped);
+                }
             }
             attachToElements(all.values(), read);
+        } else if (stored instanceof Properties && known == JsonToken.VALUE_NULL) {
+            throw new UnfitValueException(
+                    "the update would erase an object which this version does not know, and"
+                            + " reads as null. Use put to replace the value",
+                    null);
         }
     }
 
     private Map<String, String> namesOf(Class<?> type) {
         Map<String, String> names = new HashMap<>();
-        JsonLayout.unwrappedIn(type).forEach(unwrapped -> names.putAll(format.namesOf(unwrapped)));
+        for (Unwrapped part : JsonLayout.unwrappedIn(type)) {
+            UnaryOperator<String> inOwner = name -> part.prefix() + name + part.suffix();
+            format.namesOf(part.type())
+                    .forEach((name, property) -> names.put(inOwner.apply(name), inOwner.apply(property)));
+        }
         names.putAll(format.namesOf(type));
         return names;
     }
 
-    /** Returns whether a fallback writes a text that is none of its properties. */
-    private boolean isTypeName(Properties part, String name) {
-        return part.type() != null
-                && part.values().get(name) instanceof String
-                && !namesByClass.computeIfAbsent(part.type(), this::namesOf).containsKey(name)
-                && JsonLayout.isFallback(part.type());
+    /** Returns null unless a part is the fallback of its own supertype, or of a property of an earlier part. */
+    private @Nullable Fallback fallbackFor(Properties part) {
+        if (part.type() == null) {
+            return null;
+        }
+        JsonLayout.fallbacksIn(part.type()).forEach(fallback -> fallbacks.put(fallback.type(), fallback));
+        return fallbacks.get(part.type());
+    }
+
+    /** Returns whether a fallback writes a text under the name for the subtype, or under none of its own names. */
+    private boolean isTypeName(Fallback fallback, Properties part, String name) {
+        return part.values().get(name) instanceof String
+                && (name.equals(fallback.property())
+                        || !namesByClass
+                                .computeIfAbsent(fallback.type(), this::namesOf)
+                                .containsKey(name));
+    }
+
+    private static boolean isForeign(Fallback fallback, Object storedName, @Nullable Object writtenName) {
+        return !storedName.equals(writtenName)
+                && !(storedName instanceof String name && fallback.ownNames().contains(name));
     }
 
     private static UnfitValueException unknownSubtype(Properties fallback) {

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Versions of an application with different classes share a topic. */
 class JsonDeploymentsTest {
@@ -107,6 +111,66 @@ class JsonDeploymentsTest {
         }
     }
 
+    private interface Unannotated {}
+
+    @JsonTypeName("other")
+    private record OfProperty() implements Unannotated {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Void.class)
+    private interface OrNull {}
+
+    @JsonTypeInfo(
+            use = JsonTypeInfo.Id.NAME,
+            include = JsonTypeInfo.As.EXISTING_PROPERTY,
+            property = "type",
+            defaultImpl = WithGetter.class)
+    private interface ByGetter {}
+
+    private record WithGetter() implements ByGetter {
+        @JsonProperty
+        public String type() {
+            return "other";
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Card.class)
+    @JsonSubTypes(
+            @JsonSubTypes.Type(
+                    value = Card.class,
+                    names = {"card", "credit-card"}))
+    private interface TwoNames {}
+
+    @JsonTypeName("card")
+    private record Card() implements TwoNames {}
+
+    private record MorePayments(
+            String note,
+
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = OfProperty.class)
+            Unannotated first,
+
+            OrNull second,
+            ByGetter third,
+            TwoNames fourth) {
+        MorePayments withNote() {
+            return new MorePayments("paid", first, second, third, fourth);
+        }
+    }
+
+    @Test
+    void updateFailsBesideAnUnknownSubtypeWhereverItsFallbackIsNamed() {
+        assertRefused("{'first':{'@type':'voucher'}}", MorePayments.class, MorePayments::withNote);
+        assertRefused("{'second':{'@type':'voucher'}}", MorePayments.class, MorePayments::withNote);
+        assertRefused("{'third':{'type':'voucher'}}", MorePayments.class, MorePayments::withNote);
+        assertRefused("{'fourth':{'@type':'voucher'}}", MorePayments.class, MorePayments::withNote);
+    }
+
+    @Test
+    void secondNameOfAFallbackIsKnown() {
+        assertThat(afterUpdate("{'fourth':{'@type':'credit-card'}}", MorePayments.class, MorePayments::withNote))
+                .contains("paid", "card");
+    }
+
     @JsonIgnoreProperties("zip")
     private record Address(String street) {}
 
@@ -120,6 +184,18 @@ class JsonDeploymentsTest {
         assertThat(afterUpdate(stored, User.class, user -> new User("b", user.address())))
                 .isEqualTo("{'name':'b','street':'Hill Road','flat':'7b'}");
         assertRefused(stored, User.class, user -> new User(user.name(), new Address("Sea Lane")));
+    }
+
+    private record Shop(
+            String name, @JsonUnwrapped(prefix = "at_") Address address) {}
+
+    @Test
+    void ignoredPropertyOfAnUnwrappedObjectIsDroppedBehindItsPrefix() {
+        assertThat(afterUpdate(
+                        "{'name':'a','at_street':'Hill Road','at_zip':'1'}",
+                        Shop.class,
+                        shop -> new Shop("b", shop.address())))
+                .isEqualTo("{'name':'b','at_street':'Hill Road'}");
     }
 
     @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
@@ -149,25 +225,38 @@ class JsonDeploymentsTest {
                 .contains("first_name");
     }
 
-    private record Key(String user) {}
+    private record Tenant(String name) {}
 
-    private record LongerKey(String user, String device) {}
+    private record LongerTenant(String name, String id) {}
 
-    @Test
-    void nodeWhoseKeysHaveAnotherPropertyStaysUnready() {
+    private record Key(Tenant tenant, int id) {}
+
+    private record LongerKey(Tenant tenant, int id, String device) {}
+
+    private record LongerInside(LongerTenant tenant, int id) {}
+
+    private record Reordered(int id, Tenant tenant) {}
+
+    private record Retyped(Tenant tenant, String id) {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {LongerKey.class, LongerInside.class, Reordered.class, Retyped.class})
+    void nodeWhoseKeysHaveOtherPropertiesStaysUnready(Class<?> changedKey) {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             TopicSpec<Key, String> bans = TopicSpec.of("bans", Codec.json(Key.class), Codec.utf8());
-            cluster.await(cluster.topics(bans).getFirst().putAll(Map.of(new Key("a"), "x", new Key("b"), "x")));
+            Tenant tenant = new Tenant("shop");
+            cluster.await(
+                    cluster.topics(bans).getFirst().putAll(Map.of(new Key(tenant, 1), "x", new Key(tenant, 2), "x")));
 
             var same = cluster.add("same").topic(bans).ready().toFuture();
-            var longer = cluster.add("longer")
-                    .topic(TopicSpec.of("bans", Codec.json(LongerKey.class), Codec.utf8()))
+            var changed = cluster.add("changed")
+                    .topic(TopicSpec.of("bans", Codec.json(changedKey), Codec.utf8()))
                     .ready()
                     .toFuture();
             cluster.advance(ofMinutes(1));
 
             assertThat(same).isCompleted();
-            assertThat(longer).isNotDone();
+            assertThat(changed).isNotDone();
         }
     }
 }

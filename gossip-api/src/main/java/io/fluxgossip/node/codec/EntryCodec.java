@@ -323,7 +323,7 @@ public final class EntryCodec<K, V> {
     /** Keys and elements are identified by their bytes, so a class with other properties would miss the stored ones. */
     private <T> void requireFindable(String role, Codec<T> codec, Bytes stored, Bytes key) {
         T decoded = decode(role, codec, stored, key);
-        if (codec instanceof Codecs.Json<T> json && !json.json().writesTheNamesOf(stored, decoded)) {
+        if (codec instanceof Codecs.Json<T> json && !json.json().writesTheShapeOf(stored, decoded)) {
             String reason = "a stored " + role + " of topic '" + topic + "' has other properties than " + codec;
             throw new CodecException(reason, new IllegalStateException(reason));
         }
