@@ -88,6 +88,8 @@ final class DurableTopics {
     /** The open topics that wait for a holder after that loss. */
     private final Set<String> unrefilled = new HashSet<>();
 
+    private volatile int overwritesAtFinish = Integer.MAX_VALUE;
+
     DurableTopics(
             Loop loop,
             GossipCore core,
@@ -402,6 +404,7 @@ final class DurableTopics {
 
     private List<ClosedWriter> finishAll() {
         assert loop.isWithin();
+        overwritesAtFinish = Objects.requireNonNull(journal).overwrites();
         beginStoringSwitches();
         writers.forEach((topic, writer) -> closedWriters.put(topic, writer.finish()));
         writers.clear();
@@ -409,6 +412,11 @@ final class DurableTopics {
             storedTopics.releaseAll();
         }
         return List.copyOf(closedWriters.values());
+    }
+
+    /** Returns whether another program has overwritten the journal too late for the topics to be written again. */
+    boolean wasOverwrittenAtTheEnd() {
+        return journal != null && journal.overwrites() > overwritesAtFinish;
     }
 
     private int topicCount() {

@@ -2,6 +2,7 @@ package io.fluxgossip.mvstore;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +45,22 @@ class TamperedFileTest {
 
     private static Topic<String, String> open(GossipNode node, String name) {
         return node.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8()).durable());
+    }
+
+    @Test
+    void leaveFailsIfTheFileWasOverwrittenAfterTheLastWrite(@TempDir Path directory) throws IOException {
+        GossipNode node = RSocketGossip.cluster("shop")
+                .name("n1")
+                .storage(MvStorage.in(directory))
+                .startNow(LIMIT);
+        Path file = directory.resolve("n1.mv");
+        open(node, "orders").put("first", "v").block(LIMIT);
+        Path olderCopy = Files.copy(file, directory.resolve("backup"));
+        open(node, "orders").put("second", "v").block(LIMIT);
+
+        Tampering.OVERWRITTEN_WITH_AN_OLDER_COPY.apply(file, olderCopy);
+
+        assertThatThrownBy(() -> node.leave().block(LIMIT)).hasStackTraceContaining("has overwritten the journal");
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ final class RewritePolicy {
     /** On a full disk, a rewrite is worth its time if it frees this part of the journal, and so many bytes. */
     private static final int MIN_FREED_DIVISOR = 16;
 
-    private static final int MIN_FREED_BYTES = 16 << 10;
+    private static final int MIN_FREED_BYTES = 4 << 10;
 
     private final Replica replica;
     private final SharedAllowance allowance;

@@ -101,7 +101,7 @@ public final class WatchedJournal {
         return journal.roomForACopy();
     }
 
-    int overwrites() {
+    public int overwrites() {
         return journal.overwrites();
     }
 
