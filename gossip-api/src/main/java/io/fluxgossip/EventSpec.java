@@ -1,6 +1,5 @@
 package io.fluxgossip;
 
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.TopicConfig;
 import java.time.Duration;
 
@@ -15,10 +14,6 @@ public final class EventSpec<T> extends TopicSettings<EventSpec<T>> {
 
     /** How long events are kept by default. */
     private static final Duration KEEP = Duration.ofSeconds(30);
-
-    static {
-        Access.register(EventSpec.class, spec -> spec.topic);
-    }
 
     /** The topic that contains the events. */
     private final TopicSpec<byte[], T> topic;
@@ -63,5 +58,14 @@ public final class EventSpec<T> extends TopicSettings<EventSpec<T>> {
     @Override
     public String toString() {
         return "events of " + topic;
+    }
+
+    /**
+     * Returns the topic that contains the events, for the implementation.
+     *
+     * @hidden
+     */
+    public TopicSpec<byte[], T> topic() {
+        return topic;
     }
 }

@@ -1,6 +1,5 @@
 package io.fluxgossip;
 
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.merge.MergeKind;
 import io.fluxgossip.protocol.merge.MergeSettings;
@@ -16,10 +15,6 @@ import java.time.Duration;
  * @param <T> the type of the open topic
  */
 public final class MergingSpec<T> extends TopicSettings<MergingSpec<T>> {
-
-    static {
-        Access.register(MergingSpec.class, spec -> spec.topic);
-    }
 
     /** As it is read; its values are merged ones. */
     private final TopicSpec<?, ?> topic;
@@ -76,5 +71,14 @@ public final class MergingSpec<T> extends TopicSettings<MergingSpec<T>> {
     @Override
     public String toString() {
         return "merging " + topic;
+    }
+
+    /**
+     * Returns the topic of the merged values, for the implementation.
+     *
+     * @hidden
+     */
+    public TopicSpec<?, ?> topic() {
+        return topic;
     }
 }

@@ -1,6 +1,5 @@
 package io.fluxgossip;
 
-import io.fluxgossip.access.Access;
 import io.fluxgossip.access.Recipients;
 import java.util.List;
 import java.util.function.Predicate;
@@ -8,10 +7,6 @@ import java.util.stream.Stream;
 
 /** Selects the members whose subscribers receive an event: see {@link EventTopic#publish(Object, To)}. */
 public final class To {
-
-    static {
-        Access.register(To.class, to -> to.recipients);
-    }
 
     private static final To ALL = new To(members -> null, "all members");
 
@@ -46,5 +41,14 @@ public final class To {
     @Override
     public String toString() {
         return text;
+    }
+
+    /**
+     * Returns the selection, for the implementation.
+     *
+     * @hidden
+     */
+    public Recipients recipients() {
+        return recipients;
     }
 }

@@ -13,11 +13,5 @@ import java.util.function.Predicate;
  * @param isWanted whether a key is selected
  * @param updatesOnly whether the current entries are left out
  */
-public record WatchParts<K>(List<K> keys, Optional<String> prefix, Predicate<? super K> isWanted, boolean updatesOnly) {
-
-    /** Reads them. */
-    @SuppressWarnings("unchecked") // a watch has the parts of its own type
-    public static <K> WatchParts<K> of(Watch<K> watch) {
-        return (WatchParts<K>) Access.parts(watch, WatchParts.class);
-    }
-}
+public record WatchParts<K>(
+        List<K> keys, Optional<String> prefix, Predicate<? super K> isWanted, boolean updatesOnly) {}

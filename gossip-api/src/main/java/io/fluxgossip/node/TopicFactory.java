@@ -1,8 +1,6 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.health.HealthMonitor;
@@ -108,7 +106,7 @@ record TopicFactory(
     }
 
     private Replica emptyReplica(TopicSpec<?, ?> spec) {
-        return Access.parts(spec, SpecParts.class).isOfEvents()
+        return spec.parts().isOfEvents()
                 ? Replica.ofEvents(spec.config(), loop.id())
                 : Replica.empty(spec.config(), loop.id());
     }

@@ -2,10 +2,7 @@ package io.fluxgossip.simulation;
 
 import io.fluxgossip.protocol.message.Message;
 
-/**
- * The operations of a {@code SimulatedCluster} that only the tests and benchmarks of this project use. They get it
- * with {@code Access.parts(cluster, ClusterHooks.class)}.
- */
+/** The operations of a {@code SimulatedCluster} that only the tests and benchmarks of this project use. */
 public interface ClusterHooks {
 
     /** Receives each message that a node sends on an open connection, including those that are then lost. */

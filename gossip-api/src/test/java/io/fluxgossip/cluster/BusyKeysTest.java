@@ -10,12 +10,10 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -52,7 +50,7 @@ class BusyKeysTest {
     void start() {
         cluster.add("other");
         cluster.latency(ofMillis(25)).advance(ofSeconds(15));
-        Access.parts(cluster, ClusterHooks.class).onMessage(tally);
+        cluster.hooks().onMessage(tally);
     }
 
     private void write(Duration time, int pauseMillis) {
@@ -162,7 +160,7 @@ class BusyKeysTest {
         cluster.advance(ofMillis(10));
         cluster.loss(0);
         List<String> asked = new ArrayList<>();
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             if (from.equals("n1") && message instanceof Message.Exchange) {
                 asked.add(to);
             }

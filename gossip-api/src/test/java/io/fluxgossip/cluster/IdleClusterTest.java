@@ -10,11 +10,9 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -130,7 +128,7 @@ class IdleClusterTest {
             topics.get(7).agreement().subscribe(agreements::add);
             members.advance(Duration.ofMinutes(1));
             Set<String> named = new TreeSet<>();
-            Access.parts(members, ClusterHooks.class).onMessage((from, to, message) -> {
+            members.hooks().onMessage((from, to, message) -> {
                 if (message instanceof Message.Exchange exchange) {
                     exchange.requests().forEach(request -> named.add(request.topic()));
                 }

@@ -14,7 +14,6 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Address;
@@ -25,7 +24,6 @@ import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -133,7 +131,7 @@ class ReadOnlyMembersTest {
     @Test
     void readerWithOverwrittenValuesIsNoDivergence() {
         MessageTally tally = new MessageTally(message -> 1);
-        Access.parts(cluster, ClusterHooks.class).onMessage(tally);
+        cluster.hooks().onMessage(tally);
         List<Topic<String, String>> copies = grow(3, 1, FLAGS.mode(Mode.async(ofSeconds(1))));
         Random random = new Random(1);
 
@@ -191,7 +189,7 @@ class ReadOnlyMembersTest {
             List<Topic<String, String>> copies = large.topics(spec);
             large.advance(ofSeconds(40));
             AtomicInteger sent = new AtomicInteger();
-            Access.parts(large, ClusterHooks.class).onMessage((from, to, message) -> sent.incrementAndGet());
+            large.hooks().onMessage((from, to, message) -> sent.incrementAndGet());
             large.advance(ofSeconds(32));
             double idle = sent.getAndSet(0) / 32.0 / copies.size();
             for (int number = 0; number < 400; number++) {
@@ -221,7 +219,7 @@ class ReadOnlyMembersTest {
 
     private static int messagesDuring(SimulatedCluster observed, Runnable work) {
         AtomicInteger sent = new AtomicInteger();
-        Access.parts(observed, ClusterHooks.class).onMessage((from, to, message) -> sent.incrementAndGet());
+        observed.hooks().onMessage((from, to, message) -> sent.incrementAndGet());
         work.run();
         return sent.get();
     }

@@ -8,8 +8,6 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -40,7 +38,7 @@ class SilentConnectionsTest {
             cluster.advance(Duration.ofSeconds(ageSeconds));
             for (int inside = 1; inside <= behindFirewall; inside++) {
                 for (int outside = behindFirewall + 1; outside <= members; outside++) {
-                    Access.parts(cluster, ClusterHooks.class).dropConnections("n" + inside, "n" + outside);
+                    cluster.hooks().dropConnections("n" + inside, "n" + outside);
                 }
             }
 
@@ -68,8 +66,7 @@ class SilentConnectionsTest {
                         cluster.nodes().stream().map(node -> node.id().name()).toList();
                 List<String> one = names.subList(0, members / 2);
                 List<String> other = names.subList(members / 2, members);
-                one.forEach(from -> other.forEach(
-                        to -> Access.parts(cluster, ClusterHooks.class).dropConnections(from, to)));
+                one.forEach(from -> other.forEach(to -> cluster.hooks().dropConnections(from, to)));
                 cluster.cutSilently(one, other);
                 cluster.advance(Duration.ofSeconds(seconds));
                 topics.get(0).put("flag", "on").subscribe();
@@ -87,7 +84,7 @@ class SilentConnectionsTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(20, 1)) {
             Topic<String, String> topic = cluster.topics(SPEC).get(0);
             cluster.advance(Duration.ofSeconds(20));
-            Access.parts(cluster, ClusterHooks.class).dropConnections("n1", "n2");
+            cluster.hooks().dropConnections("n1", "n2");
             Put confirmed = Put.heldBy(Ack.all(), Duration.ofSeconds(10));
             cluster.runUntil(topic.put("first", "on", confirmed).toFuture()::isDone);
             cluster.advance(Duration.ofMillis(50));

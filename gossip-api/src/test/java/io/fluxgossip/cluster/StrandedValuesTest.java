@@ -9,14 +9,12 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +91,7 @@ class StrandedValuesTest {
         cluster.crash("n1");
         cluster.restart("n1").topic(FLAGS).put("other", "on").block();
         List<DigestRequest.Writes> requests = new ArrayList<>();
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             if (message instanceof Message.Exchange exchange) {
                 exchange.requests().stream()
                         .filter(DigestRequest.Writes.class::isInstance)

@@ -11,7 +11,6 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
@@ -19,7 +18,6 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.WireSize;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -66,7 +64,7 @@ class ThinLineTest {
     private Topic<String, byte[]> start(int members, TopicSpec<String, byte[]> spec) {
         cluster.close();
         cluster = SimulatedCluster.of(members, 1);
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             if (from.equals("far") || to.equals("far")) {
                 bytesOnLine += deltasOf(message).mapToInt(WireSize::delta).sum();
             }
@@ -97,7 +95,7 @@ class ThinLineTest {
 
     /** Adds the member behind the line, with a round trip of 100 ms. */
     private Topic<String, byte[]> joinFar(TopicSpec<String, byte[]> spec) {
-        Access.parts(cluster, ClusterHooks.class).multiplyLatency("far", 50);
+        cluster.hooks().multiplyLatency("far", 50);
         GossipNode far = cluster.add("far");
         cluster.bandwidth("far", LINE);
         return far.topic(spec);
@@ -267,7 +265,7 @@ class ThinLineTest {
         Topic<String, byte[]> writer = start(3, spec);
         Topic<String, byte[]> far = settledFar(spec);
         List<String> sources = new ArrayList<>();
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             if (to.equals("far")
                     && !(message instanceof Message.Answer)
                     && deltasOf(message).findAny().isPresent()) {

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
@@ -79,7 +78,7 @@ class WritersInATreeTest {
 
     private void expectCheapWrites(int members, double maxMeanHops) {
         try (SimulatedCluster cluster = SimulatedCluster.of(members, TestSeeds.one())) {
-            ClusterHooks hooks = Access.parts(cluster, ClusterHooks.class);
+            ClusterHooks hooks = cluster.hooks();
             hooks.onMessage(tally);
             List<Topic<String, String>> one = cluster.topics(spec("one")).subList(0, 1);
             List<Topic<String, String>> all = cluster.topics(spec("all"));
@@ -109,7 +108,7 @@ class WritersInATreeTest {
             List<Topic<String, String>> writers = cluster.topics(spec("all")).subList(0, 8);
             cluster.latency(ofMillis(20)).advance(ofSeconds(10));
             writeInOrder(cluster, writers, 3);
-            Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> record(message));
+            cluster.hooks().onMessage((from, to, message) -> record(message));
 
             writeInOrder(cluster, writers, 2);
 
@@ -132,7 +131,7 @@ class WritersInATreeTest {
             write(cluster, all, all.size(), 50);
             cluster.advance(ofSeconds(5));
             IntSummaryStatistics namedOrigins = new IntSummaryStatistics();
-            Access.parts(cluster, ClusterHooks.class)
+            cluster.hooks()
                     .onMessage((from, to, message) -> graftsOf(message)
                             .forEach(graft -> namedOrigins.accept(
                                     graft.digest().watermarks().size())));
@@ -168,7 +167,7 @@ class WritersInATreeTest {
             cluster.latency(ofNanos(200_000), ofMillis(1)).advance(ofSeconds(10));
             write(cluster, all, WRITES, 10);
             Set<String> parents = new TreeSet<>();
-            Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+            cluster.hooks().onMessage((from, to, message) -> {
                 if (message instanceof Message.Push && to.equals("n36")) {
                     parents.add(from);
                 }

@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Topic;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +37,7 @@ class ConvergedPaceTest {
     private Topic<String, String> start(int members) {
         cluster.close();
         cluster = SimulatedCluster.of(members, 1).latency(ofMillis(1));
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             if (from.equals("n1") && to.equals("n2") && message instanceof Message.ReceiptRequest) {
                 requestsOfFirst++;
             }

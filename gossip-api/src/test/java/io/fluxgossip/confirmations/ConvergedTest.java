@@ -13,14 +13,12 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -368,7 +366,7 @@ class ConvergedTest {
         if (isFirstElement) {
             copies.get(1).put("cup", "1-0").block();
             // The member answers the catch-up, and then stands still.
-            Access.parts(cluster, ClusterHooks.class).onMessage((from, _, message) -> {
+            cluster.hooks().onMessage((from, _, message) -> {
                 if (from.equals("n5")
                         && message instanceof Message.ReceiptAnswer
                         && cluster.time().toSeconds() < 6) {

@@ -13,7 +13,6 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
@@ -21,7 +20,6 @@ import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -540,7 +538,7 @@ class LastCopyTest {
             }
             ten.bandwidth("n1", 16_000).advance(ofSeconds(70));
             List<Message> messages = new ArrayList<>();
-            Access.parts(ten, ClusterHooks.class).onMessage((from, to, message) -> messages.add(message));
+            ten.hooks().onMessage((from, to, message) -> messages.add(message));
 
             CompletableFuture<@Nullable Void> left =
                     ten.node("n1").leave(ofSeconds(30)).toFuture();

@@ -13,11 +13,9 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -61,7 +59,7 @@ class StartsTest {
     }
 
     private void losePower(String name) {
-        Access.parts(cluster, ClusterHooks.class).losePower(name);
+        cluster.hooks().losePower(name);
     }
 
     /** Adds a machine that has lost power, or whose name does not resolve yet. */

@@ -16,14 +16,12 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.fluxgossip.time.SteppedTime;
@@ -168,7 +166,7 @@ class FullSizeRecoveryTest {
 
         private Map<String, Cost> run(Consumer<Scenario> events) {
             try (cluster) {
-                Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+                cluster.hooks().onMessage((from, to, message) -> {
                     // Both ends of a sketch hold all that they need for it when its second piece is sent.
                     if (message instanceof Message.StateSymbols symbols && symbols.from() == 1) {
                         isHeapDue = sketches++ < 2;

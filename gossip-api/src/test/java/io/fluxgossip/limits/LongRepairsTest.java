@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.fixtures.PrivateFields;
 import io.fluxgossip.fixtures.SlowSlices;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -44,7 +42,7 @@ class LongRepairsTest {
         for (String name : List.of("holder", "lacking")) {
             cluster.add(name, node -> node.timers(new SlowSlices(cluster.scheduler(), SLICE_MILLIS)));
         }
-        Access.parts(cluster, ClusterHooks.class).onMessage(tally);
+        cluster.hooks().onMessage(tally);
     }
 
     private Topic<String, String> open(String node, String topic) {

@@ -17,7 +17,6 @@ import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -58,7 +57,7 @@ class OldClusterTest {
 
     private long timersInAMinute() {
         cluster.advance(ofMinutes(3));
-        ClusterHooks hooks = Access.parts(cluster, ClusterHooks.class);
+        ClusterHooks hooks = cluster.hooks();
         long before = hooks.firedTimers();
         cluster.advance(ofMinutes(1));
         return hooks.firedTimers() - before;

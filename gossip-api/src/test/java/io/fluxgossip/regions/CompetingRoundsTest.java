@@ -12,11 +12,9 @@ import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
@@ -128,7 +126,7 @@ class CompetingRoundsTest {
             MessageTally requests = new MessageTally(message -> message instanceof Message.Exchange exchange
                     ? exchange.requests().size()
                     : 0);
-            Access.parts(cluster, ClusterHooks.class).onMessage(requests);
+            cluster.hooks().onMessage(requests);
 
             cluster.advance(ofMinutes(1));
 

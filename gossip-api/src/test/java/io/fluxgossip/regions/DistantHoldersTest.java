@@ -17,11 +17,9 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -171,7 +169,7 @@ class DistantHoldersTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(members, 1, node -> node.detection(detection))) {
             cluster.topics(SPEC);
             cluster.advance(ofSeconds(10));
-            Access.parts(cluster, ClusterHooks.class).losePower("n3");
+            cluster.hooks().losePower("n3");
 
             assertThat(timeOf(cluster, cluster.add("new").topic(SPEC).ready()))
                     .isBetween(ofSeconds(2), ofSeconds(seconds));

@@ -12,13 +12,11 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +87,7 @@ class NewNodesTest {
 
     @Test
     void expectedMembersAwaitASilentSeedForTheTimeForJoiningAndSaySo() {
-        Access.parts(cluster, ClusterHooks.class).losePower("n1");
+        cluster.hooks().losePower("n1");
         GossipNode node = start("a", Mono.just(seeds));
         start("z", Mono.just(seeds));
 
@@ -116,7 +114,7 @@ class NewNodesTest {
     @Test
     void firstQuorumOfANewNodeDoesNotWaitForAMemberWithoutPower() {
         cluster.topics(PRICES);
-        Access.parts(cluster, ClusterHooks.class).losePower("n1");
+        cluster.hooks().losePower("n1");
         Mono<Version> held = cluster.add("a").topic(PRICES).put("tea", "2.50", Put.heldBy(Ack.of(6), ofSeconds(20)));
 
         assertThat(Distances.timeOf(cluster, held)).isLessThan(ofSeconds(1));
@@ -129,7 +127,7 @@ class NewNodesTest {
         cluster.latency(List.of("n2"), List.of("a"), Distances.FARTHEST);
         cluster.add("a");
         cluster.advance(ofMillis(200));
-        Access.parts(cluster, ClusterHooks.class).losePower("a");
+        cluster.hooks().losePower("a");
         Topic<String, String> prices = cluster.node("n2").topic(PRICES);
 
         assertThat(Distances.timeOf(cluster, prices.ready())).isLessThan(ofMillis(500));
@@ -174,9 +172,9 @@ class NewNodesTest {
     @ValueSource(booleans = {true, false})
     void expectedMembersThatAreAllNewWarnOnceOfTheSeedsThatDoNotAnswer(boolean isSilent) {
         if (isSilent) {
-            Access.parts(cluster, ClusterHooks.class).losePower("n1");
+            cluster.hooks().losePower("n1");
         } else {
-            Access.parts(cluster, ClusterHooks.class).endProcess("n1");
+            cluster.hooks().endProcess("n1");
         }
         try (LogLines log = new LogLines()) {
             start("a", Mono.just(seeds));

@@ -12,12 +12,10 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -199,7 +197,7 @@ public final class ProgressStorm implements LongConsumer {
                 add("lost", apart.nextInt(regions.last() + 1), UnaryOperator.identity())
                         .topic(spec);
                 await("the members meet a new one", this::areAllAlive, ofMinutes(1));
-                Access.parts(cluster, ClusterHooks.class).losePower("lost");
+                cluster.hooks().losePower("lost");
             }
 
             // A call that may wait for minutes gets fewer writes, which keeps the run short.

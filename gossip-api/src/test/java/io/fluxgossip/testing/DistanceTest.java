@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.simulation.ClusterHooks;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -97,7 +95,7 @@ class DistanceTest {
 
     @Test
     void machineWithoutPowerAnswersNoDialUntilItsNodeIsRestarted() {
-        Access.parts(cluster, ClusterHooks.class).losePower("n3");
+        cluster.hooks().losePower("n3");
         cluster.add("new");
         cluster.advance(ofSeconds(3));
         cluster.heal();

@@ -8,10 +8,8 @@ import io.fluxgossip.Member;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster.Counts;
 import java.time.Duration;
@@ -242,7 +240,7 @@ class SimulatedNetworkTest {
     void tallyHasEachCountedMessageByKindAndSender() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             MessageTally tally = new MessageTally(message -> 7);
-            Access.parts(cluster, ClusterHooks.class).onMessage(tally);
+            cluster.hooks().onMessage(tally);
             for (int i = 0; i < 20_000; i++) {
                 Objects.requireNonNull(
                         flags(cluster, "n1").put("key" + i, "value").block(SECOND));
@@ -274,7 +272,7 @@ class SimulatedNetworkTest {
     void endedProcessClosesItsConnectionsAtOnceAndSendsNothing() {
         try (SimulatedCluster cluster = settled(3)) {
             long sent = cluster.counts("n3").messages();
-            Access.parts(cluster, ClusterHooks.class).endProcess("n3");
+            cluster.hooks().endProcess("n3");
             cluster.advance(Duration.ofMillis(1));
             assertThat(connections(cluster, "n1")).isOne();
 
@@ -289,7 +287,7 @@ class SimulatedNetworkTest {
     void droppedConnectionStaysOpenAndSilentUntilANewOneReplacesIt() {
         try (SimulatedCluster cluster = settled(2)) {
             long dials = cluster.counts("n1").dials() + cluster.counts("n2").dials();
-            Access.parts(cluster, ClusterHooks.class).dropConnections("n1", "n2");
+            cluster.hooks().dropConnections("n1", "n2");
             cluster.heal();
             write(cluster, "n1");
             cluster.advance(SECOND);

@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +41,7 @@ class SwitchToFasterModeTest {
         cluster = SimulatedCluster.of(members, 3).latency(ofMillis(1));
         List<Topic<String, String>> topics = cluster.topics(spec);
         cluster.advance(ofSeconds(23));
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> count(message));
+        cluster.hooks().onMessage((from, to, message) -> count(message));
         return topics;
     }
 

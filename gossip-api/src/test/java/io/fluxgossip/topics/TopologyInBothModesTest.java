@@ -12,7 +12,6 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Distances;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
@@ -20,7 +19,6 @@ import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -63,7 +61,7 @@ class TopologyInBothModesTest {
                 .toList();
         cluster.topics(TopicSpec.of("other", Codec.utf8(), Codec.utf8()));
         cluster.advance(ofSeconds(20));
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             entries += MessageTally.entriesIn(message);
             betweenNeighbours += Math.abs(from.charAt(1) - to.charAt(1)) == 1 ? MessageTally.entriesIn(message) : 0;
         });

@@ -16,7 +16,6 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Mode;
@@ -24,7 +23,6 @@ import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -75,7 +73,7 @@ class ZonesTest {
 
     ZonesTest() {
         cluster.node("n1").dispose();
-        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        cluster.hooks().onMessage((from, to, message) -> {
             copies += MessageTally.entriesIn(message);
             crossings += Objects.equals(zones.get(from), zones.get(to)) ? 0 : MessageTally.entriesIn(message);
             if (message instanceof Message.Push push && push.isForRelay()) {
@@ -467,7 +465,7 @@ class ZonesTest {
         cluster.latency(ofMillis(50)).bandwidth("remote", 250_000);
         settle();
         AtomicInteger sent = new AtomicInteger();
-        Access.parts(cluster, ClusterHooks.class)
+        cluster.hooks()
                 .onMessage((from, to, message) ->
                         sent.addAndGet(from.equals("remote") ? MessageTally.entriesIn(message) : 0));
 

@@ -8,11 +8,9 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.rsocket.wire.WireSize;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.ArrayList;
@@ -49,7 +47,7 @@ class StaleAfterTrafficTest {
             cluster.runUntil(() -> topics.stream().allMatch(topic -> topic.size() == KEYS));
             AtomicLong bytes = new AtomicLong();
             // All that the subscriber's node sends or receives apart from entries, its regular exchanges included.
-            Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+            cluster.hooks().onMessage((from, to, message) -> {
                 if ((from.equals("n1") || to.equals("n1")) && MessageTally.entriesIn(message) == 0) {
                     bytes.addAndGet(message instanceof Message.Announce ? 0 : WireSize.bytesOf(message));
                 }

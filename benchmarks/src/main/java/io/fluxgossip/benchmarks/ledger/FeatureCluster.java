@@ -4,9 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.rsocket.wire.WireSize;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.lang.management.ManagementFactory;
@@ -54,8 +52,7 @@ final class FeatureCluster implements AutoCloseable {
     record Cost(long allocated, long sent) {}
 
     FeatureCluster() {
-        Access.parts(cluster, ClusterHooks.class)
-                .onMessage((from, to, message) -> sentBytes += WireSize.bytesOf(message));
+        cluster.hooks().onMessage((from, to, message) -> sentBytes += WireSize.bytesOf(message));
     }
 
     /** Returns a key. All have the same length, so that larger topics do not have longer messages. */

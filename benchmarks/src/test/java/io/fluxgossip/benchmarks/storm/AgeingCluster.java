@@ -14,7 +14,6 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.benchmarks.jvm.AwaitedStorage;
 import io.fluxgossip.benchmarks.jvm.RetainedHeap;
 import io.fluxgossip.fixtures.Allocations;
@@ -102,7 +101,7 @@ final class AgeingCluster implements AutoCloseable {
                         .seeds(Seeds.fixed("veteran:1"))
                         .detection(Detection.probing().withForgetAfter(RETENTION)));
         cluster.nodes().forEach(GossipNode::dispose);
-        hooks = Access.parts(cluster, ClusterHooks.class);
+        hooks = cluster.hooks();
         hooks.onMessage(tally);
         veteran = open(cluster.add("veteran", this::withFile));
         for (int key = 0; key < 50 * KEYS; key++) {

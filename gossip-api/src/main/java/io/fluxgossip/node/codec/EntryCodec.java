@@ -3,7 +3,6 @@ package io.fluxgossip.node.codec;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.codec.MergedCodecs;
@@ -67,11 +66,10 @@ public final class EntryCodec<K, V> {
      *
      * @param store the entries that readers see
      */
-    @SuppressWarnings("unchecked") // a spec has the parts of its own types
     public EntryCodec(TopicSpec<K, V> spec, Store store, RefusalLog log) {
         this.topic = spec.name();
         this.store = store;
-        this.parts = Access.parts(spec, SpecParts.class);
+        this.parts = spec.parts();
         this.log = log;
         this.valueDecoder =
                 store instanceof MergedStore merged && parts.values() instanceof MergedCodecs.Elements<?> sets

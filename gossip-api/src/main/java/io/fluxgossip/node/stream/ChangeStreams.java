@@ -204,7 +204,7 @@ public final class ChangeStreams<K, V> {
 
     /** Emits the changes of the keys that a watch selects; see {@link Topic#changes(Watch)}. */
     public Flux<Change<K, V>> changes(Watch<K> selected) {
-        WatchParts<K> watch = WatchParts.of(selected);
+        WatchParts<K> watch = selected.parts();
 
         return Flux.defer(() -> partOf(watch)
                 .map(part -> partialLogs.flux(part, log -> changesOf(log, watch.isWanted(), watch.updatesOnly())))

@@ -3,8 +3,6 @@ package io.fluxgossip.node.topic;
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.To;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.access.Recipients;
 import io.fluxgossip.codec.EventCodec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
@@ -69,8 +67,7 @@ public final class LocalEventTopic<K, T> extends LocalTopic<K, T> implements Eve
     public Mono<Version> publish(T payload, To recipients) {
         return Mono.defer(() -> {
             // Among no members, only a predicate selects an empty list: names select themselves, and "all" is null.
-            boolean isByPredicate =
-                    List.of().equals(Access.parts(recipients, Recipients.class).among(List.of()));
+            boolean isByPredicate = List.of().equals(recipients.recipients().among(List.of()));
             Mono<Version> sending = send(payload, recipients);
             // A predicate would miss the members that this node has not discovered yet. So the event waits until the
             // topic is ready, and is sent anyway if that takes too long.
@@ -88,7 +85,7 @@ public final class LocalEventTopic<K, T> extends LocalTopic<K, T> implements Eve
 
     private Mono<Version> send(T payload, To recipients) {
         return Mono.defer(() -> {
-            List<String> names = Access.parts(recipients, Recipients.class).among(members.present());
+            List<String> names = recipients.recipients().among(members.present());
             boolean hasNoRecipient = names != null && names.stream().noneMatch(this::mayBeMember);
             if (hasNoRecipient) {
                 throw new IllegalArgumentException(

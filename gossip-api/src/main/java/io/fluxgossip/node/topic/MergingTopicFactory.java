@@ -2,8 +2,6 @@ package io.fluxgossip.node.topic;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.MergedCodecs;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.node.codec.ForeignEntries;
@@ -38,7 +36,7 @@ public final class MergingTopicFactory {
             NodeSettings settings,
             Members members,
             ForeignEntries foreign) {
-        MergeSettings merging = Access.parts(spec, SpecParts.class).merging();
+        MergeSettings merging = spec.parts().merging();
         if (merging == null) {
             return null;
         }
@@ -66,7 +64,7 @@ public final class MergingTopicFactory {
     public static <K, V> CellTopic<K, V> create(
             LocalTopic.Parts<K, V> typed, KeyedTopic.Services services, MergedTopic merged) {
         LocalTopic.Parts parts = typed;
-        return switch (Access.parts(typed.spec(), SpecParts.class).values()) {
+        return switch (typed.spec().parts().values()) {
             case MergedCodecs.Elements set -> new LocalSet(parts, services, merged, new SetElements(set.elements()));
             case MergedCodecs.Siblings siblings -> new LocalSiblings(parts, services, merged, siblings.values());
             case MergedCodecs.Merged function ->

@@ -2,8 +2,6 @@ package io.fluxgossip.node.topic;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.access.AckParts;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.internal.Durations;
 import io.fluxgossip.node.health.HealthMonitor;
@@ -291,14 +289,13 @@ public final class StalenessFeed {
 
     /** A node that is alone would count failed members for many hours. {@link #onSuccess} decides that case instead. */
     private static Ack withoutFailedMembers(Ack ack) {
-        return Access.parts(ack, AckParts.class).quorum().isMetByClusterOfOne() ? ack.orAlone() : ack;
+        return ack.parts().quorum().isMetByClusterOfOne() ? ack.orAlone() : ack;
     }
 
     /** A node that is cut off forgets the failed members after a while, or has never met them. They still count. */
     private void onSuccess(Checks checks, long begunMillis) {
         checks.running = null;
-        if (!health.mayBeCutOff()
-                || Access.parts(checks.ack, AckParts.class).quorum().isMetAlone()) {
+        if (!health.mayBeCutOff() || checks.ack.parts().quorum().isMetAlone()) {
             checks.freshMillis = begunMillis;
         }
         update();

@@ -5,7 +5,6 @@ import io.fluxgossip.Explanation;
 import io.fluxgossip.Explanation.Holder;
 import io.fluxgossip.Held;
 import io.fluxgossip.Topic;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.access.AckParts;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeClosedException;
@@ -66,7 +65,7 @@ public record WriteReceipts(
     /** A predicate of the application needs all members, and is applied here, outside of the loop. */
     Mono<Held> whenHeldBy(Version version, Ack ack, Duration timeout) {
         long limitMillis = Durations.bounded(timeout).toMillis();
-        AckParts condition = Access.parts(ack, AckParts.class);
+        AckParts condition = ack.parts();
         return Mono.defer(() -> {
             long startMillis = loop.now();
             Mono<Held> held = Mono.defer(() -> askMembers(version, ack, startMillis, limitMillis));
@@ -79,7 +78,7 @@ public record WriteReceipts(
     }
 
     private Mono<Held> askMembers(Version version, Ack ack, long startMillis, long limitMillis) {
-        AckParts condition = Access.parts(ack, AckParts.class);
+        AckParts condition = ack.parts();
         Set<NodeId> selected = condition.select(members.eligible());
         boolean mayBeAlone = condition.quorum().orAlone() && members.presentCount() == 0;
         if (selected != null && selected.isEmpty() && joining.hasKnownAllMembers() && !mayBeAlone) {
@@ -94,7 +93,7 @@ public record WriteReceipts(
 
     /** Divides the members into those that hold the write and those that do not, and throws unless the goal is met. */
     private Held resultOf(Version version, Ack ack, Effect.Progress progress, long tookMillis) {
-        AckParts condition = Access.parts(ack, AckParts.class);
+        AckParts condition = ack.parts();
         Map<String, Receipt> missing = new TreeMap<>();
         missing.put(loop.id().name(), progress.status() == WaitStatus.BEHIND ? Receipt.BEHIND : Receipt.HELD);
         progress.receipts().forEach((member, receipt) -> missing.put(member.name(), receipt));

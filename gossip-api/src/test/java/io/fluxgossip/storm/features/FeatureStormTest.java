@@ -2,8 +2,6 @@ package io.fluxgossip.storm.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.access.Access;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
 import java.util.Collections;
@@ -100,7 +98,8 @@ class FeatureStormTest {
     private static long hashOfMessages(Plan plan) {
         AtomicLong hash = new AtomicLong();
         World world = new World(plan, line -> {});
-        Access.parts(world.cluster, ClusterHooks.class)
+        world.cluster
+                .hooks()
                 .onMessage((from, to, message) -> hash.set(31 * hash.get() + Objects.hash(from, to, message)));
         assertThat(FeatureStorm.run(world, Preset.EVENTS.lastPhase)).isEmpty();
         return hash.get();

@@ -1,9 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.internal.Names;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.simulation.ClusterHooks;
 import java.io.BufferedOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +75,7 @@ public final class MessageTrace {
 
     private int trace(Run run, Listener listener) {
         World world = new World(run.plan, line -> {});
-        Access.parts(world.cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+        world.cluster.hooks().onMessage((from, to, message) -> {
             String route = world.cluster.time().toNanos() / 1_000 + " " + from + " > " + to;
             listener.sent(route, message, encoder.apply(message));
         });

@@ -9,7 +9,6 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSettings;
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
@@ -18,7 +17,6 @@ import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
-import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.storm.Coverage;
 import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.features.Step.Action;
@@ -511,7 +509,7 @@ final class World implements AutoCloseable {
         crashedAt = now();
         disk(instance.number).crash(instance.name);
         if (isSilent) {
-            Access.parts(cluster, ClusterHooks.class).losePower(instance.name);
+            cluster.hooks().losePower(instance.name);
         } else {
             cluster.crash(instance.name);
         }
