@@ -1,6 +1,6 @@
 package io.fluxgossip;
 
-import io.fluxgossip.access.Recipients;
+import io.fluxgossip.internal.Recipients;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

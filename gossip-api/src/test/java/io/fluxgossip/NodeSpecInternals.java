@@ -1,7 +1,7 @@
 package io.fluxgossip;
 
+import io.fluxgossip.internal.NodeSettings;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.node.settings.NodeSettings;
 
 /** Gives tests of other packages the methods of {@link NodeSpec} that applications do not get. */
 public final class NodeSpecInternals {

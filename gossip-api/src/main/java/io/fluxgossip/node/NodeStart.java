@@ -1,9 +1,9 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.internal.NodeSettings;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.node.journal.OpenedJournal;
-import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.storage.Storage;
 import io.fluxgossip.transport.Transport;
 import org.jspecify.annotations.Nullable;

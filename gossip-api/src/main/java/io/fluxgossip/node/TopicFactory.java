@@ -1,6 +1,7 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.internal.NodeSettings;
 import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.health.HealthMonitor;
@@ -14,7 +15,6 @@ import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.pipeline.JournalBarrier;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.pipeline.TopicWriter;
-import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.topic.AgreementFeed;
 import io.fluxgossip.node.topic.KeyedTopic;

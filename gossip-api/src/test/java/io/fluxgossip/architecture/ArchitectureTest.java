@@ -16,6 +16,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.fluxgossip.node.NodeStart;
 import io.fluxgossip.protocol.confirmation.Goal;
 import io.fluxgossip.protocol.confirmation.Quorum;
 import java.time.Clock;
@@ -110,13 +111,16 @@ class ArchitectureTest {
 
     /** The packages that implement the public types. They and the root package depend on each other. */
     private static final String[] IMPLEMENTATIONS = {
-        "io.fluxgossip.access",
-        "io.fluxgossip.codec",
-        "io.fluxgossip.node",
-        "io.fluxgossip.node.join",
-        "io.fluxgossip.node.settings",
-        "io.fluxgossip.node.stream"
+        "io.fluxgossip.internal", "io.fluxgossip.codec", "io.fluxgossip.node"
     };
+
+    @ArchTest
+    static final ArchRule onlyTheStartOfANodeLeadsFromTheApiToTheNode = noClasses()
+            .that()
+            .resideInAnyPackage("io.fluxgossip", "io.fluxgossip.internal", "io.fluxgossip.codec")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.fluxgossip.node..")
+                    .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(NodeStart.class))));
 
     /** The pattern begins at {@code io}, since {@code io.fluxgossip.(**)} does not match the root package. */
     @ArchTest

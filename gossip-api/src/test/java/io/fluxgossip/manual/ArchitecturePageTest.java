@@ -42,7 +42,7 @@ class ArchitecturePageTest {
 
     @Test
     void eachNamedPackageExists() throws IOException {
-        String packages = "model|protocol|transport|storage|testing|node|access|rsocket|mvstore|spring";
+        String packages = "model|protocol|transport|storage|testing|node|internal|rsocket|mvstore|spring";
         assertThat(found("(?<=`)(?:" + packages + ")(?:\\.[a-z]+)*(?=`)"))
                 .allSatisfy(name -> assertThat(MODULES)
                         .anyMatch(module -> Files.isDirectory(

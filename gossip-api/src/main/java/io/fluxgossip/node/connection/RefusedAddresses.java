@@ -1,6 +1,6 @@
 package io.fluxgossip.node.connection;
 
-import io.fluxgossip.node.loop.Backoff;
+import io.fluxgossip.internal.Backoff;
 import io.fluxgossip.protocol.context.RecentMap;
 import java.util.Map;
 

@@ -3,7 +3,7 @@ package io.fluxgossip.node.event;
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.access.SpecParts;
+import io.fluxgossip.internal.SpecParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;

@@ -1,9 +1,9 @@
 package io.fluxgossip.node.journal;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.internal.NodeSettings;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
-import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.storage.Storage;
 import java.util.Map;
 import java.util.Objects;

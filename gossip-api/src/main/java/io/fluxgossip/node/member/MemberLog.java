@@ -2,7 +2,7 @@ package io.fluxgossip.node.member;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
-import io.fluxgossip.access.ProgressLog;
+import io.fluxgossip.internal.ProgressLog;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.ThrottledLog;

@@ -1,7 +1,7 @@
 package io.fluxgossip.node.shard;
 
+import io.fluxgossip.internal.Backoff;
 import io.fluxgossip.model.GossipException;
-import io.fluxgossip.node.loop.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.Watch;
-import io.fluxgossip.access.WatchParts;
+import io.fluxgossip.internal.WatchParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Version;

@@ -1,7 +1,7 @@
 package io.fluxgossip.node.stream;
 
-import io.fluxgossip.access.ImmutableRows;
 import io.fluxgossip.codec.SameContent;
+import io.fluxgossip.internal.ImmutableRows;
 import io.fluxgossip.node.stream.EncodedValue.Use;
 import io.fluxgossip.protocol.table.HashTrie;
 import java.io.Serializable;

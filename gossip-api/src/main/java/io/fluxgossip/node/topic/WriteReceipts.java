@@ -5,7 +5,7 @@ import io.fluxgossip.Explanation;
 import io.fluxgossip.Explanation.Holder;
 import io.fluxgossip.Held;
 import io.fluxgossip.Topic;
-import io.fluxgossip.access.AckParts;
+import io.fluxgossip.internal.AckParts;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;

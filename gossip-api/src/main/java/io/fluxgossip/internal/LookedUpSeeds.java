@@ -1,10 +1,9 @@
-package io.fluxgossip.node.join;
+package io.fluxgossip.internal;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.GossipException;
-import io.fluxgossip.node.loop.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -49,11 +48,12 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
      * @param failureListener receives the reason when a lookup fails, and null when one succeeds
      * @param hasDeadSeed returns whether the last dial of a seed has failed; safe from any thread
      */
-    record NodeContext(Scheduler timers, Consumer<@Nullable String> failureListener, BooleanSupplier hasDeadSeed) {
+    public record NodeContext(
+            Scheduler timers, Consumer<@Nullable String> failureListener, BooleanSupplier hasDeadSeed) {
         /** Applies if the subscriber is not a node. */
         private static final NodeContext NONE = new NodeContext(Schedulers.parallel(), reason -> {}, () -> false);
 
-        Context addTo(Context context) {
+        public Context addTo(Context context) {
             return context.put(NodeContext.class, this);
         }
     }

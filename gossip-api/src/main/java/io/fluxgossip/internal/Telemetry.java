@@ -1,4 +1,4 @@
-package io.fluxgossip.node.settings;
+package io.fluxgossip.internal;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.Observation;

@@ -1,4 +1,4 @@
-package io.fluxgossip.node.settings;
+package io.fluxgossip.internal;
 
 import io.fluxgossip.model.internal.Durations;
 import java.time.Duration;
@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings by which {@link io.fluxgossip.node.join.Joining} decides that a starting node has found no cluster, and
+ * The settings by which a starting node decides that it has found no cluster, and
  * begins one of its own. Users set them in the {@code NodeSpec}.
  *
  * @param within time to wait if most seeds are known not to be members of a cluster; null for the default

@@ -1,4 +1,4 @@
-package io.fluxgossip.node.settings;
+package io.fluxgossip.internal;
 
 import io.fluxgossip.protocol.store.HeapBudget;
 import java.lang.management.ManagementFactory;

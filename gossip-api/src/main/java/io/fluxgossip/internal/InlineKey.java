@@ -1,4 +1,4 @@
-package io.fluxgossip.access;
+package io.fluxgossip.internal;
 
 /** The key in the context of a subscriber that has chosen {@code GossipNode.INLINE}. */
 public interface InlineKey {}

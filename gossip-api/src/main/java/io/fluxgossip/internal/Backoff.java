@@ -1,4 +1,4 @@
-package io.fluxgossip.node.loop;
+package io.fluxgossip.internal;
 
 /**
  * Exponential backoff: the pause between two attempts doubles after each failure, at most 10 times and up to a limit.

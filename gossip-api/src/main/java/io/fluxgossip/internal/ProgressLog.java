@@ -1,4 +1,4 @@
-package io.fluxgossip.access;
+package io.fluxgossip.internal;
 
 import reactor.util.Logger;
 import reactor.util.Loggers;

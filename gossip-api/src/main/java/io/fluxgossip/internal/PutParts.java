@@ -1,4 +1,4 @@
-package io.fluxgossip.access;
+package io.fluxgossip.internal;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.model.Entry;

@@ -1,4 +1,4 @@
-package io.fluxgossip.node.settings;
+package io.fluxgossip.internal;
 
 import io.fluxgossip.Seeds;
 import io.fluxgossip.model.internal.NodeConfig;
