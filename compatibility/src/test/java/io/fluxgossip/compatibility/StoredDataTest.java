@@ -162,7 +162,7 @@ class StoredDataTest {
         assertThat(empty).as("heartbeats").anyMatch(Message.State::last);
         assertThat(empty.stream().anyMatch(state -> !state.last())).isEqualTo(hasAnnouncement);
         assertThat(records.stream()
-                        .flatMap(state -> state.delta().runs().stream())
+                        .flatMap(state -> state.delta().segments().stream())
                         .flatMap(run -> run.entries().stream())
                         .filter(Entry::isTombstone)
                         .map(Entry::ttlMillis))

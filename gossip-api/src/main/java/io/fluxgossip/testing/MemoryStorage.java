@@ -3,7 +3,7 @@ package io.fluxgossip.testing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.internal.Durations;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.storage.Storage;
 import java.io.IOException;
 import java.time.Duration;
@@ -161,8 +161,9 @@ public final class MemoryStorage implements Storage {
         }
 
         private static Stream<io.fluxgossip.model.Entry> entriesOf(JournalRecord next) {
-            return Stream.concat(next.state().delta().runs().stream(), next.state().beyondGaps().runs().stream())
-                    .map(Run::entries)
+            return Stream.concat(
+                            next.state().delta().segments().stream(), next.state().beyondGaps().segments().stream())
+                    .map(Segment::entries)
                     .flatMap(List::stream);
         }
 

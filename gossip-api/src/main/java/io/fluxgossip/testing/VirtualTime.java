@@ -96,7 +96,7 @@ final class VirtualTime {
         private volatile long untilMicros;
         private volatile long aheadMicros;
 
-        boolean isOverAt(long micros) {
+        boolean isExpiredAt(long micros) {
             return untilMicros <= micros;
         }
 

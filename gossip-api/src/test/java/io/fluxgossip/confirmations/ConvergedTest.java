@@ -102,7 +102,7 @@ class ConvergedTest {
     }
 
     @Test
-    void expiredAndOrphanedValuesLeaveConvergedState() {
+    void expiredAndHiddenValuesLeaveConvergedState() {
         List<Topic<String, String>> topics = cluster.topics(SPEC);
         List<Map<String, String>> seen = follow(topics.get(0).converged());
         topics.get(1).put("timed", "v", Put.expiring(ofSeconds(10))).block();

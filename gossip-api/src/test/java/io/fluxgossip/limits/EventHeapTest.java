@@ -19,7 +19,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.event.EventKey;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
@@ -170,7 +170,7 @@ class EventHeapTest {
         for (Comparator<Integer> order : orders) {
             for (int count : List.of(1, 200)) {
                 List<NodeId> senders = IntStream.rangeClosed(1, count)
-                        .mapToObj(run -> new NodeId("sender", run))
+                        .mapToObj(segment -> new NodeId("sender", segment))
                         .toList();
                 Replica replica = Replica.ofEvents(TopicConfig.of("ticks"), new NodeId("self", 1));
                 long before = LiveHeap.bytes();
@@ -183,7 +183,7 @@ class EventHeapTest {
                             new Version(number, sender),
                             1_000);
                     replica.apply(
-                            new Run(sender, number - 1, number, List.of(event)), Long.MAX_VALUE, new ArrayList<>());
+                            new Segment(sender, number - 1, number, List.of(event)), Long.MAX_VALUE, new ArrayList<>());
                 });
                 long chargePerEvent = 182 + replica.bytes() / 60_000;
                 assertThat((LiveHeap.bytes() - before) / 60_000.0).isLessThan(1.1 * chargePerEvent);

@@ -70,7 +70,7 @@ public record Entry(
     }
 
     /** Whether the lifetime of a held value has ended at this time, by the clock of this node. */
-    public boolean isOverAt(long nowMillis) {
+    public boolean isExpiredAt(long nowMillis) {
         return lease != null && nowMillis >= lease.endMillis();
     }
 
@@ -80,16 +80,16 @@ public record Entry(
     }
 
     /**
-     * Whether readers see the value: the entry has one, and its lease is not {@linkplain Lease#orphaned() orphaned}.
+     * Whether readers see the value: the entry has one, and its lease is not {@linkplain Lease#hidden() hidden}.
      */
     public boolean isShown() {
-        return value != null && (lease == null || !lease.orphaned());
+        return value != null && (lease == null || !lease.hidden());
     }
 
     /** Returns a copy of an entry with a lease that is hidden from readers, or shown again. */
-    public Entry orphaned(boolean gone) {
+    public Entry hidden(boolean gone) {
         return new Entry(
-                key, value, timestamp, origin, Objects.requireNonNull(lease).orphaned(gone), seenMillis);
+                key, value, timestamp, origin, Objects.requireNonNull(lease).hidden(gone), seenMillis);
     }
 
     /** Returns a copy with another lease. */
@@ -106,7 +106,7 @@ public record Entry(
      * Returns this write without its value, for a value that has expired. The version stays and no delete is written,
      * so the expiry affects neither a later value nor this value on nodes where it has not expired yet.
      */
-    public Entry over() {
+    public Entry expired() {
         return new Entry(key, null, timestamp, origin, lease, seenMillis);
     }
 

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param endMillis for a held value, the time at which it expires, by the clock of the node that holds it; for a value
  *     in a message, its remaining lifetime
  * @param owned whether the value expires when its owner fails, leaves or restarts
- * @param orphaned whether the node that holds the value hides it, because it considers the owner down, or because the
+ * @param hidden whether the node that holds the value hides it, because it considers the owner down, or because the
  *     lifetime has ended by a clock that no member has confirmed; always false in a message
  */
-public record Lease(long ttlMillis, long endMillis, boolean owned, boolean orphaned) {
+public record Lease(long ttlMillis, long endMillis, boolean owned, boolean hidden) {
 
     public Lease {
         if (ttlMillis < 0 || (ttlMillis == 0 && !owned)) {
@@ -45,13 +45,13 @@ public record Lease(long ttlMillis, long endMillis, boolean owned, boolean orpha
     }
 
     /** Returns a copy that records whether the owner is considered down. */
-    Lease orphaned(boolean gone) {
+    Lease hidden(boolean gone) {
         return new Lease(ttlMillis, endMillis, owned, gone);
     }
 
     /** Returns a held lease whose whole lifetime starts again at this moment. */
     Lease renewedAt(long nowMillis) {
-        return new Lease(ttlMillis, ttlMillis, owned, orphaned).heldAt(nowMillis);
+        return new Lease(ttlMillis, ttlMillis, owned, hidden).heldAt(nowMillis);
     }
 
     /**

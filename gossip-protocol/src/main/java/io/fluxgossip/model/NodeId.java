@@ -7,22 +7,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies one run of a node: its name, and a generation that is higher at every start.
  *
- * <p>A node that restarts under its old name is another origin: what the earlier life wrote stays as it was, and no
+ * <p>A node that restarts under its old name is another origin: what the earlier run wrote stays as it was, and no
  * counter has to survive the crash. Ordered by name, then generation.
  *
- * <p>A life may begin to write a new history, when what it wrote before is dated too far in the future, or others hold
+ * <p>A run may begin to write a new history, when what it wrote before is dated too far in the future, or others hold
  * writes in its name that it never made. The new one is another origin as well.
  *
  * @param name 1 to {@value #MAX_NAME_BYTES} bytes of UTF-8
  * @param generation not negative; milliseconds since the epoch, or more if the node was started twice in one; in the
- *     upper 16 bits, how many histories this life has begun before; 0 if the node was never started
+ *     upper 16 bits, how many histories this run has begun before; 0 if the node was never started
  */
 public record NodeId(String name, long generation) implements Comparable<NodeId> {
 
     /** The longest name, in bytes of UTF-8. */
     public static final int MAX_NAME_BYTES = 255;
 
-    /** The bits of a generation that tell starts apart; those above count the histories of one life. */
+    /** The bits of a generation that tell starts apart; those above count the histories of one run. */
     private static final int HISTORY_SHIFT = 48;
 
     public NodeId {
@@ -38,7 +38,7 @@ public record NodeId(String name, long generation) implements Comparable<NodeId>
     }
 
     /**
-     * This life as the origin of another history.
+     * Returns the origin of the next history of this run.
      *
      * @throws IllegalStateException if it has begun 32,768 histories
      */
@@ -49,7 +49,7 @@ public record NodeId(String name, long generation) implements Comparable<NodeId>
         return new NodeId(name, generation + (1L << HISTORY_SHIFT));
     }
 
-    /** The node as a member, whatever history this is. */
+    /** Returns the ID that this run has as a member, whichever of its histories this origin names. */
     public NodeId life() {
         long start = generation & (1L << HISTORY_SHIFT) - 1;
         return start == generation ? this : new NodeId(name, start);

@@ -26,7 +26,7 @@ import io.fluxgossip.protocol.exchange.PushReceiver;
 import io.fluxgossip.protocol.exchange.RangeProofs;
 import io.fluxgossip.protocol.exchange.Receiver;
 import io.fluxgossip.protocol.exchange.Rounds;
-import io.fluxgossip.protocol.exchange.RunApplier;
+import io.fluxgossip.protocol.exchange.SegmentApplier;
 import io.fluxgossip.protocol.exchange.Sources;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Conversation;
@@ -71,7 +71,7 @@ final class CoreParts {
     final HolderReports holderReports;
     final Rounds rounds;
     private final RangeProofs proofs;
-    final RunApplier runs;
+    final SegmentApplier runs;
     final ExchangeResponder responder;
     final Receiver receiver;
     final AgreementTracker agreement;
@@ -125,7 +125,7 @@ final class CoreParts {
                 confirmations.writes());
         holderReports = new HolderReports(peers, topics, links, notOpenReplies, pushScheduler, confirmations);
         rounds = new Rounds(context, topics, selection, syncs, pushTargets, holderReports);
-        runs = new RunApplier(context, clock, membership, pushScheduler, syncs, proofs);
+        runs = new SegmentApplier(context, clock, membership, pushScheduler, syncs, proofs);
         responder = new ExchangeResponder(
                 context, topics, links, membership, pushScheduler, rounds, repairs, holderReports, syncs);
         receiver = new Receiver(

@@ -10,7 +10,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.exchange.Rounds;
-import io.fluxgossip.protocol.exchange.RunApplier;
+import io.fluxgossip.protocol.exchange.SegmentApplier;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ record Modes(
         Topics topics,
         PushScheduler pushScheduler,
         Rounds rounds,
-        RunApplier runs,
+        SegmentApplier runs,
         LocalWrites writes,
         OpenTopic builtIn) {
 

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +45,7 @@ class CountersTest {
         NodeId origin = cores.a;
         long timestamp = cores.coreB.replica(TwoCores.TOPIC).watermark(origin);
         DormantTombstone write = new DormantTombstone(Bytes.utf8("k").longHash(), timestamp);
-        cores.receiveAtB(new Message.Push(TwoCores.TOPIC, Delta.of(Run.end(origin, write, timestamp))));
+        cores.receiveAtB(new Message.Push(TwoCores.TOPIC, Delta.of(Segment.end(origin, write, timestamp))));
         assertThat(cores.valueAtB("k")).isNull();
         assertThat(atB(Counter.ENTRIES_PURGED)).isOne();
     }

@@ -16,7 +16,7 @@ import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ class LimitsTest {
 
     private static Message.Push push(NodeId origin, long after, Entry... entries) {
         long upTo = entries[entries.length - 1].version().timestamp();
-        return new Message.Push(TwoCores.TOPIC, Delta.of(new Run(origin, after, upTo, List.of(entries))));
+        return new Message.Push(TwoCores.TOPIC, Delta.of(new Segment(origin, after, upTo, List.of(entries))));
     }
 
     private static Entry entry(String key, String value, long timestamp) {
@@ -68,14 +68,14 @@ class LimitsTest {
 
     @Test
     void twoPurgedDeletesWithOneTimestampAreReportedAsOne() {
-        cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, new Run(UNKNOWN, 20, 30, List.of(), List.of(), 30)));
+        cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, new Segment(UNKNOWN, 20, 30, List.of(), List.of(), 30)));
         Entry tombstone = new Entry(Bytes.utf8("a"), null, new Version(5, UNKNOWN));
-        Run run = new Run(UNKNOWN, 0, 10, List.of(tombstone), List.of(new DormantTombstone(42, 5)), 0);
-        List<Effect> effects = cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, run));
+        Segment segment = new Segment(UNKNOWN, 0, 10, List.of(tombstone), List.of(new DormantTombstone(42, 5)), 0);
+        List<Effect> effects = cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, segment));
         assertThat(TwoCores.pushes(effects))
-                .flatExtracting(push -> push.delta().runs())
-                .filteredOn(Run::isEnd)
-                .extracting(Run::upTo)
+                .flatExtracting(push -> push.delta().segments())
+                .filteredOn(Segment::isEnd)
+                .extracting(Segment::upTo)
                 .containsExactly(5L);
     }
 
@@ -153,7 +153,8 @@ class LimitsTest {
     private static void receive(Replica replica, long timestamp, String key, @Nullable String value) {
         Entry entry =
                 new Entry(Bytes.utf8(key), value == null ? null : Bytes.utf8(value), new Version(timestamp, UNKNOWN));
-        replica.apply(new Run(UNKNOWN, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(
+                new Segment(UNKNOWN, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
     }
 
     private void write(String key, String value) {

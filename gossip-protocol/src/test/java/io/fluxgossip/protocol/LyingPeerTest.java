@@ -18,7 +18,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.storm.SampleSize;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ class LyingPeerTest {
 
         private DigestResponse response() {
             return switch (random.nextInt(7)) {
-                case 6 -> new DigestResponse.Proof(topic(), delta(), delta().runs());
+                case 6 -> new DigestResponse.Proof(topic(), delta(), delta().segments());
                 case 5 -> new DigestResponse.Listed(topic(), key(), hashed(), random.nextInt());
                 case 3 -> new DigestResponse.Found(topic(), delta(), random.nextBoolean());
                 case 4 -> new DigestResponse.Sketched(topic(), key(), random.nextInt(100), symbols(), random.nextInt());
@@ -180,16 +180,16 @@ class LyingPeerTest {
         }
 
         private Delta delta() {
-            TreeMap<NodeId, Run> runs = new TreeMap<>();
+            TreeMap<NodeId, Segment> segments = new TreeMap<>();
             for (NodeId origin : origins) {
                 if (random.nextBoolean()) {
-                    runs.put(origin, runOf(origin));
+                    segments.put(origin, segmentOf(origin));
                 }
             }
-            return new Delta(List.copyOf(runs.values()));
+            return new Delta(List.copyOf(segments.values()));
         }
 
-        private Run runOf(NodeId origin) {
+        private Segment segmentOf(NodeId origin) {
             long after = timestamp() / 2;
             long last = after;
             List<Entry> entries = new ArrayList<>();
@@ -198,7 +198,7 @@ class LyingPeerTest {
                 Bytes value = random.nextInt(4) == 0 ? null : Bytes.utf8("v".repeat(random.nextInt(60)));
                 entries.add(new Entry(Bytes.utf8("k" + random.nextInt(KEYS)), value, new Version(last, origin)));
             }
-            return new Run(origin, after, last + random.nextLong(3), entries);
+            return new Segment(origin, after, last + random.nextLong(3), entries);
         }
     }
 }

@@ -19,7 +19,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -201,21 +201,21 @@ public final class TwoCores {
         assertThat(asked).isPresent();
     }
 
-    public static Run run(NodeId origin, long after, long timestamp, String key) {
+    public static Segment segment(NodeId origin, long after, long timestamp, String key) {
         Entry entry = new Entry(Bytes.utf8(key), Bytes.utf8("v"), new Version(timestamp, origin));
-        return new Run(origin, after, timestamp, List.of(entry));
+        return new Segment(origin, after, timestamp, List.of(entry));
     }
 
-    public static Message.Push push(String topic, Run... runs) {
-        return new Message.Push(topic, Delta.of(runs));
+    public static Message.Push push(String topic, Segment... segments) {
+        return new Message.Push(topic, Delta.of(segments));
     }
 
     public static Message.Push writtenByMany(String topic, String prefix, int origins) {
-        TreeMap<NodeId, Run> runs = new TreeMap<>();
+        TreeMap<NodeId, Segment> segments = new TreeMap<>();
         for (int i = 0; i < origins; i++) {
             NodeId origin = new NodeId(prefix + i, 1);
-            runs.put(origin, run(origin, 0, 1L << Version.COUNTER_BITS, prefix + i));
+            segments.put(origin, segment(origin, 0, 1L << Version.COUNTER_BITS, prefix + i));
         }
-        return new Message.Push(topic, new Delta(List.copyOf(runs.values())));
+        return new Message.Push(topic, new Delta(List.copyOf(segments.values())));
     }
 }

@@ -37,7 +37,7 @@ class UnknownOriginTest {
         for (int i = 0; i < 60; i++) {
             pair.now += TwoCores.SECOND;
             long timestamp = pair.now << Version.COUNTER_BITS;
-            pair.coreB.receive(pair.now, pair.c, TwoCores.push("t", TwoCores.run(x, last, timestamp, "k" + i)));
+            pair.coreB.receive(pair.now, pair.c, TwoCores.push("t", TwoCores.segment(x, last, timestamp, "k" + i)));
             last = timestamp;
             pair.deliverAll(pair.coreA.fired(pair.now, TwoCores.ROUND));
             pair.deliverAll(pair.coreA.fired(pair.now, Timer.of(Timer.Kind.MISSING_UPDATES, "t")));
@@ -61,7 +61,7 @@ class UnknownOriginTest {
         pair.coreB.receive(
                 pair.now,
                 pair.c,
-                TwoCores.push("t", TwoCores.run(x, 0, (TwoCores.NOW - 5) << Version.COUNTER_BITS, "k9")));
+                TwoCores.push("t", TwoCores.segment(x, 0, (TwoCores.NOW - 5) << Version.COUNTER_BITS, "k9")));
         pair.now += TwoCores.SECOND;
         pair.deliverAll(pair.coreA.fired(pair.now, TwoCores.ROUND));
         pair.now += TwoCores.SECOND;

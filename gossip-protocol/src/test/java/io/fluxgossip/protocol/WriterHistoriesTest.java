@@ -22,7 +22,7 @@ class WriterHistoriesTest {
         cores.coreB.receive(
                 now,
                 cores.a,
-                TwoCores.push(TwoCores.TOPIC, TwoCores.run(origin, 0, (now + 1) << Version.COUNTER_BITS, "k")));
+                TwoCores.push(TwoCores.TOPIC, TwoCores.segment(origin, 0, (now + 1) << Version.COUNTER_BITS, "k")));
     }
 
     private long historiesBegun() {
@@ -54,7 +54,7 @@ class WriterHistoriesTest {
         NodeId own = write(TwoCores.NOW);
         long ahead = (TwoCores.NOW + 5_000) << Version.COUNTER_BITS;
         cores.coreB.receive(
-                TwoCores.NOW, cores.a, TwoCores.push(TwoCores.TOPIC, TwoCores.run(cores.a, 0, ahead, "own")));
+                TwoCores.NOW, cores.a, TwoCores.push(TwoCores.TOPIC, TwoCores.segment(cores.a, 0, ahead, "own")));
         receiveForgedWrite(own, TwoCores.NOW);
         assertThat(historiesBegun()).isOne();
         write(TwoCores.NOW);

@@ -2,7 +2,7 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.transport.internal.TokenBucket;
 
@@ -48,8 +48,8 @@ final class PushPauses {
 
     private static int bytesOf(Delta delta) {
         int bytes = 0;
-        for (Run run : delta.runs()) {
-            for (Entry entry : run.entries()) {
+        for (Segment segment : delta.segments()) {
+            for (Entry entry : segment.entries()) {
                 bytes += WireSize.entry(entry);
             }
         }

@@ -158,8 +158,8 @@ class CrashTest implements RecordingFiles.Listener {
         try (JournalFile journal =
                 JournalOpening.forTool(Files.write(directory.resolve("n1.mv"), content), "simulated", "n1")) {
             for (Storage.Entry stored : journal.records()) {
-                stored.record().state().delta().runs().stream()
-                        .flatMap(run -> run.entries().stream())
+                stored.record().state().delta().segments().stream()
+                        .flatMap(segment -> segment.entries().stream())
                         .forEach(entry -> {
                             int number = Objects.requireNonNull(entry.value())
                                     .asByteBuffer()

@@ -10,7 +10,7 @@ import io.fluxgossip.model.StorageException;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.storage.Storage;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
@@ -61,7 +61,7 @@ class MvStorageTest {
     /** Returns a record of a topic with one entry and one tombstone. */
     private static Storage.JournalRecord journalRecord(String topic, long generation, int number) {
         Entry entry = new Entry(Bytes.utf8("k" + number), Bytes.utf8("v".repeat(200)), 2L * number + 1, NODE, null, 7);
-        Run run = new Run(
+        Segment segment = new Segment(
                 NODE,
                 2L * number,
                 2L * number + 2,
@@ -69,7 +69,7 @@ class MvStorageTest {
                 List.of(new DormantTombstone(number, 2L * number + 2)),
                 0);
         return new Storage.JournalRecord(
-                generation, 1_000 + number, new State(topic, Delta.of(run), Delta.EMPTY, true));
+                generation, 1_000 + number, new State(topic, Delta.of(segment), Delta.EMPTY, true));
     }
 
     private Storage.Journal open() {

@@ -7,7 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.storage.Storage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,8 +42,8 @@ class TornWriteTest {
 
     private static Storage.JournalRecord journalRecord(int number) {
         Entry entry = new Entry(Bytes.utf8("k" + number), Bytes.utf8("v".repeat(2_000)), number, NODE, null, 7);
-        Run run = new Run(NODE, number - 1, number, List.of(entry), List.of(), 0);
-        return new Storage.JournalRecord(1, number, new State("t", Delta.of(run), Delta.EMPTY, true));
+        Segment segment = new Segment(NODE, number - 1, number, List.of(entry), List.of(), 0);
+        return new Storage.JournalRecord(1, number, new State("t", Delta.of(segment), Delta.EMPTY, true));
     }
 
     private JournalFile open() {

@@ -14,7 +14,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.Wire;
@@ -108,6 +108,6 @@ class HealthyPeerTest {
     private static Message.Push largePush() {
         NodeId origin = new NodeId("a", 1);
         Entry entry = new Entry(Bytes.utf8("k"), Bytes.wrap(new byte[100_000]), new Version(1, origin));
-        return new Message.Push("another", Delta.of(new Run(origin, 0, 1, List.of(entry))));
+        return new Message.Push("another", Delta.of(new Segment(origin, 0, 1, List.of(entry))));
     }
 }

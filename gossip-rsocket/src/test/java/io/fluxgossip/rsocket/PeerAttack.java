@@ -10,7 +10,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.Wire;
@@ -217,22 +217,22 @@ enum PeerAttack {
     /** Pushes entries endlessly, each with a new key and a new origin. */
     private static void push(RawPeer peer, String topic, int entries, byte[] value) throws IOException {
         while (true) {
-            List<Run> runs = Stream.generate(LAST::incrementAndGet)
+            List<Segment> segments = Stream.generate(LAST::incrementAndGet)
                     .limit(entries)
-                    .map(number -> run(number, value))
+                    .map(number -> segment(number, value))
                     .toList();
             peer.begin(
                     RawPeer.FIRE_AND_FORGET,
                     RawPeer.NO_FLAGS,
-                    Wire.bytes(new Frame.Tell(new Message.Push(topic, new Delta(runs)))));
+                    Wire.bytes(new Frame.Tell(new Message.Push(topic, new Delta(segments)))));
         }
     }
 
-    private static Run run(long number, byte[] value) {
+    private static Segment segment(long number, byte[] value) {
         NodeId writer = new NodeId("writer " + String.format("%019d", number), 1);
         long timestamp = (System.currentTimeMillis() << Version.COUNTER_BITS) + number % 1_000;
         Entry entry = new Entry(Bytes.utf8("key " + number), Bytes.wrap(value), new Version(timestamp, writer));
-        return new Run(writer, 0, timestamp, List.of(entry));
+        return new Segment(writer, 0, timestamp, List.of(entry));
     }
 
     private static void keepAlive(RawPeer peer, int size) throws IOException {

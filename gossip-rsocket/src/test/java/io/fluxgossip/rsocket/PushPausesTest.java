@@ -7,7 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class PushPausesTest {
         List<Entry> written = LongStream.rangeClosed(1, entries)
                 .mapToObj(number -> new Entry(Bytes.utf8("k" + number), value, new Version(number, WRITER)))
                 .toList();
-        return Delta.of(new Run(WRITER, 0, entries, written));
+        return Delta.of(new Segment(WRITER, 0, entries, written));
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.FrameReader;
 import io.fluxgossip.rsocket.wire.FrameWriter;
@@ -94,12 +94,12 @@ class RefusalTest {
             for (int stream : List.of(9, 3, 7, 5)) {
                 Entry entry =
                         new Entry(Bytes.utf8("k" + stream), Bytes.utf8("v"), new Version(stream, new NodeId("raw", 1)));
-                Run run = new Run(entry.origin(), stream - 1, stream, List.of(entry));
+                Segment segment = new Segment(entry.origin(), stream - 1, stream, List.of(entry));
                 peer.frame(
                         stream,
                         RawPeer.FIRE_AND_FORGET,
                         RawPeer.NO_FLAGS,
-                        Wire.bytes(new Frame.Tell(new Message.Push("t", Delta.of(run)))));
+                        Wire.bytes(new Frame.Tell(new Message.Push("t", Delta.of(segment)))));
             }
             Await.until("four writes", () -> topic.size() == 4);
             assertThat(refused()).isZero();

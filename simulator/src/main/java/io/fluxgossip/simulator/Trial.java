@@ -11,7 +11,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -238,7 +238,7 @@ final class Trial implements Observer {
             SimulatedNode one = others.remove(random.nextInt(others.size()));
             for (Entry entry : entries) {
                 NodeId origin = entry.origin();
-                Run run = new Run(origin, 0, entry.timestamp(), List.of(entry));
+                Segment run = new Segment(origin, 0, entry.timestamp(), List.of(entry));
                 one.deliver(new Message.Push(experiment.topic().name(), Delta.of(run)), source);
             }
         }

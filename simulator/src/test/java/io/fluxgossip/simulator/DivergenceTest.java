@@ -11,7 +11,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,8 +75,8 @@ class DivergenceTest {
         SimulatedNode lacking = nodes.get(3);
         Entry other = new Entry(Bytes.utf8("of the dead"), Bytes.utf8("v"), new Version(written - 1, dead));
         Entry lost = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(written, dead));
-        Run without = new Run(dead, 0, written, List.of(other));
-        Run whole = new Run(dead, 0, written, List.of(other, lost));
+        Segment without = new Segment(dead, 0, written, List.of(other));
+        Segment whole = new Segment(dead, 0, written, List.of(other, lost));
         lacking.deliver(new Message.Push(TOPIC, Delta.of(without)), nodes.get(0));
         nodes.subList(0, 3).forEach(node -> node.deliver(new Message.Push(TOPIC, Delta.of(whole)), lacking));
     }

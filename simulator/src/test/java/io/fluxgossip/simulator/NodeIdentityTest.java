@@ -15,7 +15,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,8 +148,8 @@ class NodeIdentityTest {
         simulation.advance(Duration.ofSeconds(1));
         Entry forged =
                 new Entry(Bytes.utf8("forged"), Bytes.utf8("x"), new Version(own.timestamp() + 1_000, victim.id()));
-        Run run = new Run(victim.id(), own.timestamp(), forged.timestamp(), List.of(forged));
-        simulation.node("b").deliver(new Message.Push("t", Delta.of(run)), simulation.node("a"));
+        Segment segment = new Segment(victim.id(), own.timestamp(), forged.timestamp(), List.of(forged));
+        simulation.node("b").deliver(new Message.Push("t", Delta.of(segment)), simulation.node("a"));
         victim.put("t", "next", "v");
         simulation.advance(Duration.ofSeconds(30));
         assertThat(simulation.living())

@@ -18,7 +18,7 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
@@ -70,8 +70,8 @@ class OriginChurnTest {
 
     @Test
     void retainedStateIsBoundedByCurrentEntriesNotByDepartedOrigins() {
-        int maxOfFirstTenth = runOrigins(0, ORIGINS / 10);
-        int maxOfRest = runOrigins(ORIGINS / 10, ORIGINS);
+        int maxOfFirstTenth = segmentOrigins(0, ORIGINS / 10);
+        int maxOfRest = segmentOrigins(ORIGINS / 10, ORIGINS);
         assertThat(maxOfRest).as("histories and keys").isLessThan(maxOfFirstTenth * 11 / 10);
         permanent.advance(DELETE_RETENTION.plus(TOMBSTONE_TTL));
         int origins = permanent.cores.size() + COMMON_KEYS;
@@ -87,14 +87,14 @@ class OriginChurnTest {
     }
 
     /** Runs the nodes with these numbers, and returns the highest sampled number of histories plus entries. */
-    private int runOrigins(int from, int to) {
+    private int segmentOrigins(int from, int to) {
         int max = 0;
         for (int first = from; first < to; first += CONCURRENT_ORIGINS) {
             List<NodeId> origins = IntStream.range(first, first + CONCURRENT_ORIGINS)
                     .mapToObj(number -> new NodeId("n" + number % 1_000, number))
                     .toList();
             permanent.setMembers(origins);
-            origins.forEach(this::runOrigin);
+            origins.forEach(this::segmentOrigin);
             permanent.write(permanent.any(random), "common " + random.nextInt(COMMON_KEYS), Bytes.EMPTY);
             permanent.setMembers(List.of());
             permanent.advance(HALF_HOUR);
@@ -111,18 +111,18 @@ class OriginChurnTest {
     /**
      * Makes the writes of one short-lived node. One in four leaves before it deletes its own key; another node does.
      */
-    private void runOrigin(NodeId origin) {
+    private void segmentOrigin(NodeId origin) {
         long begin = permanent.now << Version.COUNTER_BITS;
         GossipCore peer = permanent.any(random);
         Entry own = write(origin, begin + 1, "of " + origin, Bytes.EMPTY);
         Entry common = write(origin, begin + 2, "common " + random.nextInt(COMMON_KEYS), Bytes.EMPTY);
-        deliver(peer, new Run(origin, 0, begin + 2, List.of(own, common)));
+        deliver(peer, new Segment(origin, 0, begin + 2, List.of(own, common)));
         if (random.nextInt(4) == 0) {
             permanent.write(peer, "of " + origin, null);
         } else {
             deliver(
                     peer,
-                    new Run(origin, begin + 2, begin + 3, List.of(write(origin, begin + 3, "of " + origin, null))));
+                    new Segment(origin, begin + 2, begin + 3, List.of(write(origin, begin + 3, "of " + origin, null))));
         }
     }
 
@@ -130,9 +130,9 @@ class OriginChurnTest {
         return new Entry(Bytes.utf8(key), value, new Version(timestamp, origin));
     }
 
-    private void deliver(GossipCore peer, Run run) {
-        Message.Push push = new Message.Push(TOPIC.name(), Delta.of(run));
-        permanent.performAll(peer, peer.receive(permanent.now, run.origin(), push));
+    private void deliver(GossipCore peer, Segment segment) {
+        Message.Push push = new Message.Push(TOPIC.name(), Delta.of(segment));
+        permanent.performAll(peer, peer.receive(permanent.now, segment.origin(), push));
     }
 
     /** The permanent cores. Their messages arrive at once, and their timers fire every half hour. */

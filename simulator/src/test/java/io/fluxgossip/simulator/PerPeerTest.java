@@ -12,7 +12,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,12 +35,12 @@ class PerPeerTest {
 
     @BeforeEach
     void deliverWritesOfAThousandOrigins() {
-        List<Run> runs = IntStream.range(0, 1_000)
+        List<Segment> segments = IntStream.range(0, 1_000)
                 .mapToObj(i -> new NodeId("origin-" + i, 1))
                 .sorted()
-                .map(origin -> new Run(origin, 0, 1, List.of(entryOf(origin))))
+                .map(origin -> new Segment(origin, 0, 1, List.of(entryOf(origin))))
                 .toList();
-        a.deliver(new Message.Push(TOPIC, new Delta(runs)), b);
+        a.deliver(new Message.Push(TOPIC, new Delta(segments)), b);
         simulation.advance(Duration.ofSeconds(10));
         assertThat(b.replica(TOPIC).digest().watermarks()).hasSize(1_000);
     }

@@ -184,8 +184,8 @@ class PushTreeTest {
         @Override
         public void arrived(NodeView at, NodeId from, Message.Notice notice) {
             if (notice instanceof Message.Push push) {
-                boolean news = push.delta().runs().stream()
-                        .anyMatch(run -> run.upTo() > at.replica(TOPIC).watermark(run.origin()));
+                boolean news = push.delta().segments().stream()
+                        .anyMatch(segment -> segment.upTo() > at.replica(TOPIC).watermark(segment.origin()));
                 lastHop = news ? Math.max(lastHop, push.hops()) : lastHop;
             }
         }

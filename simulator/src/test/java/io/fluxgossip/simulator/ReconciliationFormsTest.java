@@ -12,7 +12,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ class ReconciliationFormsTest {
 
     private static Message.Push push(NodeId origin, long after, long timestamp, String key) {
         Entry entry = new Entry(Bytes.utf8(key), Bytes.utf8("v"), new Version(timestamp, origin));
-        return new Message.Push(TOPIC, Delta.of(new Run(origin, after, timestamp, List.of(entry))));
+        return new Message.Push(TOPIC, Delta.of(new Segment(origin, after, timestamp, List.of(entry))));
     }
 
     /** A departed origin has sent the entry to one node only. */

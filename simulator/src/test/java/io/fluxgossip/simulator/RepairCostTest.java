@@ -14,7 +14,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.storm.SampleSize;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,8 +78,8 @@ class RepairCostTest {
         for (int i = 1; i <= keys; i++) {
             all.add(new Entry(Bytes.utf8("key " + i), Bytes.utf8("v"), new Version(first + i, GONE)));
         }
-        Run whole = new Run(GONE, 0, first + keys, all);
-        Run part = new Run(GONE, 0, first + keys, all.subList(lacking, keys));
+        Segment whole = new Segment(GONE, 0, first + keys, all);
+        Segment part = new Segment(GONE, 0, first + keys, all.subList(lacking, keys));
         nodes.get(0).deliver(new Message.Push(TOPIC, Delta.of(whole)), nodes.get(1));
         nodes.get(1).deliver(new Message.Push(TOPIC, Delta.of(part)), nodes.get(0));
         return nodes;

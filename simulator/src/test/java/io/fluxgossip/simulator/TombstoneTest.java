@@ -16,7 +16,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -159,7 +159,7 @@ class TombstoneTest {
         for (int i = 0; i < 20; i++) {
             nodes.get(0)
                     .deliver(
-                            new Message.Push(TOPIC, Delta.of(new Run(ghost, 0, old, List.of(tombstone)))),
+                            new Message.Push(TOPIC, Delta.of(new Segment(ghost, 0, old, List.of(tombstone)))),
                             nodes.get(1));
             assertThat(nodes.get(0).replica(TOPIC).tombstones()).isZero();
             simulation.advance(Duration.ofSeconds(1));

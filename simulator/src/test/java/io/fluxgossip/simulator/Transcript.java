@@ -10,7 +10,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -91,12 +91,12 @@ final class Transcript implements Observer {
     }
 
     private String delta(Delta delta) {
-        return delta.runs().stream().map(this::run).collect(Collectors.joining("; "));
+        return delta.segments().stream().map(this::segment).collect(Collectors.joining("; "));
     }
 
-    private String run(Run run) {
-        String entries = run.entries().stream().map(this::entry).collect(Collectors.joining(", "));
-        return run.origin().name() + " (" + time(run.after()) + ", " + time(run.upTo()) + "] " + entries;
+    private String segment(Segment segment) {
+        String entries = segment.entries().stream().map(this::entry).collect(Collectors.joining(", "));
+        return segment.origin().name() + " (" + time(segment.after()) + ", " + time(segment.upTo()) + "] " + entries;
     }
 
     private String names(Stream<String> parts) {

@@ -3,7 +3,7 @@ package io.fluxgossip.benchmarks.jmh;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -15,9 +15,9 @@ final class ByHand {
 
     static void write(Message.Push push, ByteBuffer out) {
         byte[] topic = push.topic().getBytes(StandardCharsets.US_ASCII);
-        Run run = push.delta().runs().getFirst();
-        byte[] name = run.origin().name().getBytes(StandardCharsets.US_ASCII);
-        int runSize = runSize(run, name.length);
+        Segment segment = push.delta().segments().getFirst();
+        byte[] name = segment.origin().name().getBytes(StandardCharsets.US_ASCII);
+        int runSize = runSize(segment, name.length);
         int pushSize = 1 + sized(topic.length) + 1 + sized(runSize);
         out.put((byte) 0x0a);
         varint(pushSize, out);
@@ -26,12 +26,12 @@ final class ByHand {
         varint(runSize, out);
         text((byte) 0x0a, name, out);
         out.put((byte) 0x10);
-        varint(run.origin().generation(), out);
-        out.put((byte) 0x19).putLong(Long.reverseBytes(run.after()));
+        varint(segment.origin().generation(), out);
+        out.put((byte) 0x19).putLong(Long.reverseBytes(segment.after()));
         out.put((byte) 0x20);
-        varint(run.upTo() - run.after(), out);
-        long last = run.after();
-        for (Entry entry : run.entries()) {
+        varint(segment.upTo() - segment.after(), out);
+        long last = segment.after();
+        for (Entry entry : segment.entries()) {
             Bytes value = Objects.requireNonNull(entry.value());
             long step = entry.timestamp() - last;
             out.put((byte) 0x2a);
@@ -44,10 +44,16 @@ final class ByHand {
         }
     }
 
-    private static int runSize(Run run, int name) {
-        int size = 1 + sized(name) + 1 + size(run.origin().generation()) + 9 + 1 + size(run.upTo() - run.after());
-        long last = run.after();
-        for (Entry entry : run.entries()) {
+    private static int runSize(Segment segment, int name) {
+        int size = 1
+                + sized(name)
+                + 1
+                + size(segment.origin().generation())
+                + 9
+                + 1
+                + size(segment.upTo() - segment.after());
+        long last = segment.after();
+        for (Entry entry : segment.entries()) {
             long timestamp = entry.timestamp();
             size += 1 + sized(entrySize(entry, timestamp - last));
             last = timestamp;

@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +95,7 @@ final class Cores {
             entries.add(new Entry(key((firstKey + i) % keys), value(), version));
         }
         long after = before == 0 ? 0 : time(before);
-        return new Message.Push(TOPIC, Delta.of(new Run(origin, after, time(before + count), entries)));
+        return new Message.Push(TOPIC, Delta.of(new Segment(origin, after, time(before + count), entries)));
     }
 
     static void fill(GossipCore core, NodeId peer, List<Message.Push> history) {

@@ -38,7 +38,7 @@ public class MergingBenchmark {
 
     private static final WriterPresence ALL_PRESENT = new WriterPresence() {
         @Override
-        public Status statusOf(NodeId life) {
+        public Status statusOf(NodeId run) {
             return Status.PRESENT;
         }
 

@@ -5,7 +5,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -67,21 +67,21 @@ public record Cell(int origins, int keys, int missing, Overlap overlap) {
 
     /** Returns all entries of the selected origins, and those of the other origins without the missing ones. */
     private Delta held(IntPredicate inFull) {
-        List<Run> runs = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         for (int origin = 0; origin < origins; origin++) {
-            Run run = run(origin, inFull.test(origin) ? keys : keys - missing);
-            if (run.upTo() > 0) {
-                runs.add(run);
+            Segment segment = segment(origin, inFull.test(origin) ? keys : keys - missing);
+            if (segment.upTo() > 0) {
+                segments.add(segment);
             }
         }
-        return new Delta(runs);
+        return new Delta(segments);
     }
 
     /**
      * Returns the history of one origin, up to the key {@code below}. Each origin begins with a superseded write, and
      * then the origins write the keys in rotation. The history is empty if {@code below} is 0.
      */
-    private Run run(int origin, int below) {
+    private Segment segment(int origin, int below) {
         NodeId id = new NodeId(String.format("origin-%04d", origin), 1);
         List<Entry> entries = new ArrayList<>();
         long last = below > 0 ? timestamp(origin - origins) : 0;
@@ -89,7 +89,7 @@ public record Cell(int origins, int keys, int missing, Overlap overlap) {
             last = timestamp(key);
             entries.add(new Entry(Bytes.utf8(String.format("key%06d", key)), VALUE, new Version(last, id)));
         }
-        return new Run(id, 0, last, entries);
+        return new Segment(id, 0, last, entries);
     }
 
     private static long timestamp(int write) {

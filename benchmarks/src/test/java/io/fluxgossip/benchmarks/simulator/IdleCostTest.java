@@ -12,7 +12,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.UnprovenRanges;
 import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.NodeView;
@@ -77,16 +77,16 @@ class IdleCostTest {
 
     /** Returns one write from each of this many departed origins. */
     private static Delta writesOf(int origins) {
-        List<Run> runs = IntStream.range(0, origins)
+        List<Segment> segments = IntStream.range(0, origins)
                 .mapToObj(i -> new NodeId("origin-" + i, 1))
                 .sorted()
-                .map(origin -> new Run(
+                .map(origin -> new Segment(
                         origin,
                         0,
                         1,
                         List.of(new Entry(Bytes.utf8(origin.name()), Bytes.EMPTY, new Version(1, origin)))))
                 .toList();
-        return new Delta(runs);
+        return new Delta(segments);
     }
 
     private static List<TopicConfig> topics(int count, int keysOfEach) {

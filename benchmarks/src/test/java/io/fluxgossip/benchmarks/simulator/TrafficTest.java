@@ -12,7 +12,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.rsocket.wire.WireSize;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class TrafficTest {
 
     private static final NodeId WRITER = new NodeId("writer", 1);
     private static final Digest DIGEST = Digest.of(WRITER, 2);
-    private static final Delta DELTA = new Delta(List.of(new Run(
+    private static final Delta DELTA = new Delta(List.of(new Segment(
             WRITER,
             0,
             2,

@@ -14,7 +14,7 @@ import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.TopicKind;
@@ -347,8 +347,9 @@ public final class JournalWriter {
     }
 
     private static State withoutDeletedKeys(State piece) {
-        Delta delta = new Delta(
-                piece.delta().runs().stream().map(Run::withoutDeletedKeys).toList());
+        Delta delta = new Delta(piece.delta().segments().stream()
+                .map(Segment::withoutDeletedKeys)
+                .toList());
         return new State(piece.topic(), delta, piece.beyondGaps(), piece.last(), piece.unproven(), piece.retirement());
     }
 

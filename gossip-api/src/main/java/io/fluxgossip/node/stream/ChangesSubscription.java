@@ -110,7 +110,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
             return Change.Cause.DELETED;
         }
         boolean isOwnerGone =
-                lease.owned() && (lease.orphaned() || !lease.isTimed()); // without a time to live it cannot expire
+                lease.owned() && (lease.hidden() || !lease.isTimed()); // without a time to live it cannot expire
         return isOwnerGone ? Change.Cause.OWNER_GONE : Change.Cause.EXPIRED;
     }
 

@@ -5,7 +5,7 @@ import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.message.DigestRequest;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +81,7 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
-    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {
+    void onDuplicates(PeerLink from, List<Segment> duplicates, boolean hasHopCount) {
         forwardingStrategy().onDuplicates(from, duplicates, hasHopCount);
     }
 
@@ -158,7 +158,7 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
-    void relayDuplicates(List<Run> duplicates) {
+    void relayDuplicates(List<Segment> duplicates) {
         byZone.relayDuplicates(duplicates);
     }
 

@@ -4,7 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.QuorumMembers;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -183,7 +183,7 @@ final class ByZone extends Strategy {
 
     /** An exchange may have brought the writes to this node alone, while the writer's push was waiting. */
     @Override
-    void relayDuplicates(List<Run> duplicates) {
+    void relayDuplicates(List<Segment> duplicates) {
         duplicates.forEach(segment ->
                 relay(segment.origin(), segment.after(), segment.entries().size()));
     }

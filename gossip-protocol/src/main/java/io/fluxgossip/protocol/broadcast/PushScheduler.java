@@ -18,7 +18,7 @@ import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -181,7 +181,7 @@ public final class PushScheduler {
     }
 
     /** Handles pushed segments that contained nothing new for this node. */
-    public void onDuplicates(PeerLink from, OpenTopic topic, List<Run> duplicates, boolean hasHopCount) {
+    public void onDuplicates(PeerLink from, OpenTopic topic, List<Segment> duplicates, boolean hasHopCount) {
         if (topic.mode().pushes() && !duplicates.isEmpty()) {
             strategyOf(topic).onDuplicates(from, duplicates, hasHopCount);
         }
@@ -234,7 +234,7 @@ public final class PushScheduler {
      * @param duplicates the segments that contained nothing new, and so have not been passed on yet
      * @param isStuck whether this node lacks some of the writes, and will not hold them soon
      */
-    public void onRelayRequest(NodeId writer, OpenTopic topic, List<Run> duplicates, boolean isStuck) {
+    public void onRelayRequest(NodeId writer, OpenTopic topic, List<Segment> duplicates, boolean isStuck) {
         if (isStuck || !topic.mode().pushes() || !strategyOf(topic).canRelay()) {
             targets.prune(writer, topic);
         } else {

@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.HashRings;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.message.DigestRequest;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.topic.Neighbours;
 import java.util.Collection;
 import java.util.HashMap;
@@ -275,10 +275,10 @@ final class PushTree extends Strategy {
      * an old one, such as a new member forwards while it catches up.
      */
     @Override
-    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {
+    void onDuplicates(PeerLink from, List<Segment> duplicates, boolean hasHopCount) {
         boolean isRedundant = hasHopCount
                 && duplicates.stream()
-                        .map(Run::origin)
+                        .map(Segment::origin)
                         .anyMatch(origin -> tryToShapeTree(origin) && arrivedFromOtherPeer(origin, from.peer()));
         if (isRedundant) {
             prune(from.peer());

@@ -11,7 +11,7 @@ import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -204,10 +204,10 @@ final class RumorMongering extends Strategy {
 
     /** Sends feedback for the segments that this node already had. */
     @Override
-    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {
-        for (Run run : duplicates) {
-            if (!wasLearnedInThisRound(run.origin())) {
-                targets.announce(from.peer(), topic, run.origin());
+    void onDuplicates(PeerLink from, List<Segment> duplicates, boolean hasHopCount) {
+        for (Segment segment : duplicates) {
+            if (!wasLearnedInThisRound(segment.origin())) {
+                targets.announce(from.peer(), topic, segment.origin());
             }
         }
     }

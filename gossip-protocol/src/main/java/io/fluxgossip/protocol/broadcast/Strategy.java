@@ -7,7 +7,7 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
@@ -71,7 +71,7 @@ public abstract class Strategy {
     }
 
     /** Handles pushed segments that contained nothing new for this node. */
-    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {}
+    void onDuplicates(PeerLink from, List<Segment> duplicates, boolean hasHopCount) {}
 
     /** Handles a peer that pushes a backlog which another peer is delivering too. */
     public void onSecondSource(NodeId peer) {}
@@ -155,7 +155,7 @@ public abstract class Strategy {
     }
 
     /** Passes on segments of such a push that this node has received before. */
-    void relayDuplicates(List<Run> duplicates) {}
+    void relayDuplicates(List<Segment> duplicates) {}
 
     /** Returns why writes do not travel by zone, if this strategy would otherwise let them. */
     Optional<String> obstacleToZones() {

@@ -162,7 +162,7 @@ final class KeyComparison {
         int remainingBytes = maxBytes;
         for (HashedWrite write : writes) {
             NodeId origin = write.version().origin();
-            remainingBytes -= HashedWrite.BYTES + (byOrigin.containsKey(origin) ? 0 : WireSize.runHeader(origin));
+            remainingBytes -= HashedWrite.BYTES + (byOrigin.containsKey(origin) ? 0 : WireSize.segmentHeader(origin));
             if (remainingBytes < 0) {
                 break;
             }

@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.context;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.List;
 
 /** The part that a node plays in its cluster. It decides whose writes the node passes on. */
@@ -21,12 +21,12 @@ public enum Role {
      * Returns what counts of the segments that a node with this role has sent. An observer does not decide
      * how far deletes are purged.
      */
-    public List<Run> accepted(NodeId node, List<Run> segments) {
+    public List<Segment> accepted(NodeId node, List<Segment> segments) {
         return this == MEMBER
                 ? segments
                 : segments.stream()
-                        .filter(run -> sends(node, run.origin()) && !run.isEnd())
-                        .map(Run::alone)
+                        .filter(segment -> sends(node, segment.origin()) && !segment.isEnd())
+                        .map(Segment::alone)
                         .toList();
     }
 }

@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.membership.Absences;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Dropped;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.DueEvents;
 import io.fluxgossip.protocol.store.History;
 import io.fluxgossip.protocol.store.Replica;
@@ -228,7 +228,8 @@ public final class KeptEvents {
         if (oldWatermark < event.timestamp()) {
             replica.closeGapBefore(event);
             // The segment lists no entries, so all held events in its range are added.
-            Run newlyCovered = new Run(event.origin(), oldWatermark, replica.watermark(event.origin()), List.of());
+            Segment newlyCovered =
+                    new Segment(event.origin(), oldWatermark, replica.watermark(event.origin()), List.of());
             toRenew.addAll(replica.entriesMissingFrom(newlyCovered));
         }
         toRenew.removeIf(entry -> entry.isTombstone() || !replica.holds(entry));

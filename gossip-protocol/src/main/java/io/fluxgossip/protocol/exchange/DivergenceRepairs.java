@@ -243,7 +243,9 @@ public record DivergenceRepairs(CoreContext context, ConnectionPool links, Range
         if (found.more() && !found.delta().isEmpty()) {
             HashedOrigins origins = new HashedOrigins(request.key(), topic.replica());
             Set<HashedVersion> rest = new LinkedHashSet<>(request.wanted());
-            found.delta().runs().forEach(run -> rest.remove(origins.hashedVersion(run.origin(), run.upTo())));
+            found.delta()
+                    .segments()
+                    .forEach(segment -> rest.remove(origins.hashedVersion(segment.origin(), segment.upTo())));
             sync.divergences().of(topic.name()).queueRequests(topic.name(), request.key(), rest, List.of());
         }
     }

@@ -10,7 +10,7 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.exchange.MissingWrite.Evidence;
-import io.fluxgossip.protocol.exchange.RunApplier.Coverage;
+import io.fluxgossip.protocol.exchange.SegmentApplier.Coverage;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.membership.Membership;
@@ -18,7 +18,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.sketch.HashedDigest;
 import io.fluxgossip.protocol.sketch.HashedOrigins;
@@ -55,7 +55,7 @@ public record ExchangeInitiator(
         PushScheduler pushScheduler,
         Rounds rounds,
         DivergenceRepairs repairs,
-        RunApplier runs,
+        SegmentApplier segments,
         Sources sources,
         RangeProofs proofs) {
 
@@ -220,8 +220,9 @@ public record ExchangeInitiator(
                     return List.of();
                 }
             }
-            List<Run> duplicates = runs.applyRequested(topic, found.delta(), Coverage.MAY_HAVE_GAPS, sync.peer());
-            boolean hasNewEntries = duplicates.size() < found.delta().runs().size();
+            List<Segment> duplicates =
+                    segments.applyRequested(topic, found.delta(), Coverage.MAY_HAVE_GAPS, sync.peer());
+            boolean hasNewEntries = duplicates.size() < found.delta().segments().size();
             return hasNewEntries && !found.more() ? List.of() : List.of(topic.compareRequestForDigest());
         }
 
@@ -236,7 +237,7 @@ public record ExchangeInitiator(
             if (sources.trials().endTrialInFavourOfSource(sync, topic.name(), response.delta())) {
                 return List.of();
             }
-            runs.applyRequested(topic, response.delta(), Coverage.FETCHED, sync.peer());
+            segments.applyRequested(topic, response.delta(), Coverage.FETCHED, sync.peer());
             pushScheduler.sendLacking(sync.link(), topic, response.wants());
             repairs.checkPending(sync, topic);
             if (response.more()) {
@@ -268,11 +269,11 @@ public record ExchangeInitiator(
         }
     }
 
-    /** Applies requested entries like {@link RunApplier}. Counts a repair that has had an effect, and passes it on. */
-    private List<Run> apply(PeerSync sync, OpenTopic topic, Delta delta, Coverage coverage, boolean isRepair) {
+    /** Applies requested entries like {@link SegmentApplier}. Counts a repair that has had an effect, and passes it on. */
+    private List<Segment> apply(PeerSync sync, OpenTopic topic, Delta delta, Coverage coverage, boolean isRepair) {
         HiddenWrites hidden =
                 new HiddenWrites(topic.replica(), isRepair ? delta : Delta.EMPTY, membership.quorumMembers()::isAlive);
-        List<Run> duplicates = runs.applyRequested(topic, delta, coverage, sync.peer());
+        List<Segment> duplicates = segments.applyRequested(topic, delta, coverage, sync.peer());
         List<Version> repaired = hidden.applied();
         if (!repaired.isEmpty()) {
             context.count(Counter.DIVERGENCES, 1);
@@ -483,12 +484,12 @@ public record ExchangeInitiator(
         }
         DivergenceChecks.Check check = sync.findDivergenceCheck(topic.name());
         boolean isRepair = difference != null && check != null && check.hasSketched();
-        List<Run> duplicates = apply(sync, topic, piece.delta(), Coverage.FETCHED, isRepair);
+        List<Segment> duplicates = apply(sync, topic, piece.delta(), Coverage.FETCHED, isRepair);
         apply(sync, topic, piece.beyondGaps(), Coverage.MAY_HAVE_GAPS, isRepair);
 
         sources.slowSources().onPiece(sync, piece);
         boolean isRepeated = !duplicates.isEmpty()
-                && duplicates.size() == piece.delta().runs().size();
+                && duplicates.size() == piece.delta().segments().size();
         int repeatedPieces = sync.streams().onPiece(topic.name(), isRepeated);
         if (repeatedPieces >= MAX_REPEATED_PIECES && difference == null && !piece.last()) {
             sync.streams().leaveOut(topic, piece.delta().origins());

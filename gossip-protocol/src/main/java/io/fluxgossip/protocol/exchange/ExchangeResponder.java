@@ -24,7 +24,7 @@ import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.sketch.DigestSketchReader;
@@ -380,14 +380,14 @@ public record ExchangeResponder(
          */
         private void reportDeleted(DigestRequest.Writes offer) {
             HashedOrigins origins = new HashedOrigins(offer.key(), replica);
-            Map<Version, Run> ends =
+            Map<Version, Segment> ends =
                     new TreeMap<>(Comparator.comparing(Version::origin).thenComparingLong(Version::timestamp));
             for (HashedVersion offered : offer.offered()) {
                 NodeId origin = origins.resolveOrigin(offered.origin());
                 Version version = origin == null ? null : new Version(offered.timestamp(), origin);
                 if (version != null && replica.heldWrites().isProvenGone(version)) {
                     DormantTombstone write = new DormantTombstone(HashedWrite.UNKNOWN_KEY, version.timestamp());
-                    ends.put(version, Run.end(version.origin(), write, replica.gcWatermark()));
+                    ends.put(version, Segment.end(version.origin(), write, replica.gcWatermark()));
                 }
             }
             if (!ends.isEmpty()) {

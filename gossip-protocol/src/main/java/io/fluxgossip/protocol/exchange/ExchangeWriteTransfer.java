@@ -12,7 +12,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public record ExchangeWriteTransfer(
                         link,
                         topic,
                         versions.stream()
-                                .limit(Math.max(1, entries.runs().size()))
+                                .limit(Math.max(1, entries.segments().size()))
                                 .toList());
             }
         }
@@ -99,7 +99,7 @@ public record ExchangeWriteTransfer(
                 break;
             }
             outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
-            Run last = entries.runs().getLast();
+            Segment last = entries.segments().getLast();
             unsent.headSet(new Version(last.upTo() + 1, last.origin())).clear();
         }
         return first.size();

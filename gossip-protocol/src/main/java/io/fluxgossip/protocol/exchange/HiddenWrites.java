@@ -4,7 +4,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,16 +24,16 @@ final class HiddenWrites {
     /** Notes the writes that the replica lacks. Must be called before the delta is applied. */
     HiddenWrites(Replica replica, Delta delta, Predicate<NodeId> isAlive) {
         this.replica = replica;
-        for (Run run : delta.runs()) {
+        for (Segment segment : delta.segments()) {
             List<Version> lacked = Stream.concat(
-                            run.entries().stream().map(Entry::version),
-                            run.deleted().stream().map(delete -> new Version(delete.timestamp(), run.origin())))
+                            segment.entries().stream().map(Entry::version),
+                            segment.deleted().stream().map(delete -> new Version(delete.timestamp(), segment.origin())))
                     .filter(version -> !replica.containsVersion(version))
                     .toList();
             for (Version version : lacked) {
-                if (version.timestamp() <= replica.watermark(run.origin())) {
+                if (version.timestamp() <= replica.watermark(segment.origin())) {
                     covered.add(version);
-                } else if (!isAlive.test(run.origin().life())) {
+                } else if (!isAlive.test(segment.origin().life())) {
                     ofSilentWriters.add(version);
                 }
             }

@@ -5,7 +5,7 @@ import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.Map;
 
 /**
@@ -68,7 +68,7 @@ final class Inflow {
         if (bytes >= PushQueue.BULK_BYTES) {
             wasLastBulkSlow = isInMessage && nowMillis - lastBulkMillis >= NOTICEABLE_MILLIS;
             lastBulkMillis = nowMillis;
-            long upTo = delta.runs().stream().mapToLong(Run::upTo).max().orElse(0);
+            long upTo = delta.segments().stream().mapToLong(Segment::upTo).max().orElse(0);
             reached.values().removeIf(old -> nowMillis - old.arrivalMillis >= TOPIC_PAUSE_MILLIS);
             reached.put(topic, new Reached(nowMillis, upTo >> Version.COUNTER_BITS));
         }

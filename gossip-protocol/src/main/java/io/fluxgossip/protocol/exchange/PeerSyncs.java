@@ -97,7 +97,7 @@ public final class PeerSyncs implements PullRequests {
     void onPush(OpenTopic topic, Message.Push push) {
         MissingWrites missing = missingWrites.get(topic.name());
         if (missing != null) {
-            push.delta().runs().forEach(run -> missing.onPush(run.origin(), push.hops() > 0));
+            push.delta().segments().forEach(segment -> missing.onPush(segment.origin(), push.hops() > 0));
         }
     }
 

@@ -5,7 +5,7 @@ import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
@@ -22,7 +22,7 @@ public record PushReceiver(
         Topics topics,
         PushScheduler pushScheduler,
         DivergenceRepairs repairs,
-        RunApplier runs,
+        SegmentApplier segments,
         HolderReports holders,
         PeerSyncs syncs) {
 
@@ -37,10 +37,10 @@ public record PushReceiver(
         if (sync != null && syncs.sources().onPush(sync, topic, push.delta())) {
             pushScheduler.strategyOf(topic).onSecondSource(peer);
         }
-        List<Run> duplicates = runs.applyPush(topic, push, peer, sync != null);
+        List<Segment> duplicates = segments.applyPush(topic, push, peer, sync != null);
         boolean hasHopCount = push.hops() > 0;
         syncs.onPush(topic, push);
-        boolean isDuplicate = duplicates.size() == push.delta().runs().size();
+        boolean isDuplicate = duplicates.size() == push.delta().segments().size();
         topic.pushCounts().add(isDuplicate);
         if (isDuplicate) {
             context.count(Counter.PUSHES_STALE, 1);
@@ -59,7 +59,8 @@ public record PushReceiver(
      * refused writes, or is fetching the topic from another member.
      */
     private boolean isStuck(OpenTopic topic, Message.Push push, PeerSync sync) {
-        return push.delta().runs().stream().anyMatch(run -> topic.replica().watermark(run.origin()) < run.upTo())
+        return push.delta().segments().stream()
+                        .anyMatch(segment -> topic.replica().watermark(segment.origin()) < segment.upTo())
                 && (topic.replica().hasRefusedWrites()
                         || !topic.mayWrite(sync.peer())
                         || !syncs.sources().isAvailableTo(topic.name(), sync));

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.store.MergeResult;
 import io.fluxgossip.protocol.store.Replica;
@@ -61,10 +61,12 @@ public final class RangeProofs {
     }
 
     /** Records a segment that has been merged. */
-    void onMerged(OpenTopic topic, Run run, MergeResult outcome) {
-        long after = Math.max(run.after(), outcome.watermarkBefore());
-        if (after < run.upTo() && isComparable(topic) && isCatchUp(topic, run, after)) {
-            topic.replica().unprovenRanges().add(run.origin(), after, Math.min(run.upTo(), context.maxTimestamp()));
+    void onMerged(OpenTopic topic, Segment segment, MergeResult outcome) {
+        long after = Math.max(segment.after(), outcome.watermarkBefore());
+        if (after < segment.upTo() && isComparable(topic) && isCatchUp(topic, segment, after)) {
+            topic.replica()
+                    .unprovenRanges()
+                    .add(segment.origin(), after, Math.min(segment.upTo(), context.maxTimestamp()));
             progressOf(topic).answered.clear();
         }
     }
@@ -74,19 +76,20 @@ public final class RangeProofs {
     }
 
     /** A topic that is still fetching takes each range for old that may have writes from before it was opened. */
-    private boolean isCatchUp(OpenTopic topic, Run run, long after) {
+    private boolean isCatchUp(OpenTopic topic, Segment segment, long after) {
         if (after >= context.maxTimestamp()) {
             return false;
         }
         if (topic.state() != TopicState.READY) {
-            long startMillis =
-                    Math.max(after >> Version.COUNTER_BITS, run.origin().life().generation());
+            long startMillis = Math.max(
+                    after >> Version.COUNTER_BITS, segment.origin().life().generation());
             if (startMillis < topic.openedWallMillis()) {
                 return true;
             }
         }
-        long firstWrite =
-                run.entries().isEmpty() ? run.upTo() : run.entries().getFirst().timestamp();
+        long firstWrite = segment.entries().isEmpty()
+                ? segment.upTo()
+                : segment.entries().getFirst().timestamp();
         long intervalMillis = Math.max(MIN_INTERVAL_MILLIS, topic.mode().intervalMillis());
         return context.wallMillis() - (firstWrite >> Version.COUNTER_BITS) > SPREADING_INTERVALS * intervalMillis;
     }
@@ -147,7 +150,7 @@ public final class RangeProofs {
             return Optional.of(new DigestResponse.Proof(request.topic(), request.ranges(), List.of()));
         }
         Delta unproven = replica.unprovenRanges().unprovenPartsOf(request.ranges());
-        List<Run> retired = request.wantsRetired() ? replica.rangesOutsideTheDigest(budget) : List.of();
+        List<Segment> retired = request.wantsRetired() ? replica.rangesOutsideTheDigest(budget) : List.of();
         return unproven.isEmpty() && retired.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new DigestResponse.Proof(request.topic(), unproven, retired));
@@ -171,10 +174,10 @@ public final class RangeProofs {
     }
 
     /** An origin that is present here is left to the exchanges, which also bring its later writes. */
-    private void adoptRetired(OpenTopic topic, List<Run> retired) {
-        for (Run run : retired) {
-            if (run.isEmpty() && topic.isOriginAbsent(run.origin())) {
-                topic.replica().apply(run, context.maxTimestamp(), new ArrayList<>());
+    private void adoptRetired(OpenTopic topic, List<Segment> retired) {
+        for (Segment segment : retired) {
+            if (segment.isEmpty() && topic.isOriginAbsent(segment.origin())) {
+                topic.replica().apply(segment, context.maxTimestamp(), new ArrayList<>());
             }
         }
         topic.commit(List.of());

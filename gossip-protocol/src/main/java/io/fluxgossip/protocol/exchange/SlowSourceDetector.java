@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -77,11 +77,11 @@ final class SlowSourceDetector {
         } else {
             slowSamples.remove(sync.peer());
         }
-        for (Run run : delta.runs()) {
-            HistoryId history = new HistoryId(topic, run.origin());
+        for (Segment segment : delta.segments()) {
+            HistoryId history = new HistoryId(topic, segment.origin());
             SpeedSample previous = samples.get(history);
             boolean needsNoTrial = isSlow && previous != null && previous.speed > MUCH_FASTER * MUCH_FASTER * speed;
-            if (needsNoTrial && !sync.peer().equals(run.origin().life())) {
+            if (needsNoTrial && !sync.peer().equals(segment.origin().life())) {
                 inflows.begin(sync).trials.giveUp(now);
             }
             if (!isMuchSlower(sync.peer(), history)) {

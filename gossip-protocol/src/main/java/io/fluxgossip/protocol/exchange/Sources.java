@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.HashMap;
@@ -222,13 +222,13 @@ public final class Sources {
             return false;
         }
         boolean isSecondSource = false;
-        for (Run run : delta.runs()) {
-            HistoryId history = new HistoryId(topic.name(), run.origin());
-            long known = topic.replica().knownUpTo(run.origin());
-            inflow.backlog.onPushOf(history, /* leavesGap= */ run.after() > known);
-            if (run.after() == known) {
+        for (Segment segment : delta.segments()) {
+            HistoryId history = new HistoryId(topic.name(), segment.origin());
+            long known = topic.replica().knownUpTo(segment.origin());
+            inflow.backlog.onPushOf(history, /* leavesGap= */ segment.after() > known);
+            if (segment.after() == known) {
                 inflow.backlog.pushed.add(history);
-            } else if (run.after() < known && bytes >= PushQueue.BULK_BYTES) {
+            } else if (segment.after() < known && bytes >= PushQueue.BULK_BYTES) {
                 isSecondSource |= onRepeatedBulk(inflow, topic, history);
             }
         }

@@ -27,9 +27,9 @@ final class StateDifference {
 
     /** Compares one piece of the stream. Must be called before the piece is applied. */
     void add(Delta delta, Delta beyondGaps) {
-        delta.runs().forEach(run -> peerWatermarks.merge(run.origin(), run.upTo(), Math::max));
-        Stream.concat(delta.runs().stream(), beyondGaps.runs().stream())
-                .forEach(run -> missingAtPeer.addAll(replica.entriesMissingFrom(run)));
+        delta.segments().forEach(segment -> peerWatermarks.merge(segment.origin(), segment.upTo(), Math::max));
+        Stream.concat(delta.segments().stream(), beyondGaps.segments().stream())
+                .forEach(segment -> missingAtPeer.addAll(replica.entriesMissingFrom(segment)));
     }
 
     /** Returns the peer's digest, after the last piece. */

@@ -6,7 +6,7 @@ import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.History;
 import io.fluxgossip.protocol.store.HistoryTransfer;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendCursors {
 
-    private static final Comparator<Run> BY_ORIGIN = Comparator.comparing(Run::origin);
+    private static final Comparator<Segment> BY_ORIGIN = Comparator.comparing(Segment::origin);
 
     /** The origins that have finished their passes may together take this fraction of each push. */
     private static final int EXTRA_SHARE_DIVISOR = 16;
@@ -125,9 +125,9 @@ final class SendCursors {
 
     /** Cuts a delta from the backlog, up to the budget, and moves the cursors to its end. */
     Delta takeDelta(Replica replica, Budget budget, CoreContext context) {
-        List<Run> runs = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         if (!finished.isEmpty() && !needsWholePush) {
-            addSmallBacklogs(replica, budget, context, runs);
+            addSmallBacklogs(replica, budget, context, segments);
         }
         NodeId interrupted = null;
         Iterator<Map.Entry<NodeId, Cursor>> rest = cursors.entrySet().iterator();
@@ -139,7 +139,7 @@ final class SendCursors {
             if (finished.contains(origin)) {
                 continue;
             }
-            if (history != null && !read(history, cursor, budget, context, runs)) {
+            if (history != null && !read(history, cursor, budget, context, segments)) {
                 interrupted = origin;
                 continue;
             }
@@ -151,7 +151,8 @@ final class SendCursors {
                 rest.remove();
             }
         }
-        boolean hasHadItsTurn = !runs.isEmpty() && runs.getLast().origin().equals(interrupted);
+        boolean hasHadItsTurn =
+                !segments.isEmpty() && segments.getLast().origin().equals(interrupted);
         needsWholePush = interrupted != null && !hasHadItsTurn;
         if (interrupted != null && hasHadItsTurn) {
             cursors.put(interrupted, Objects.requireNonNull(cursors.remove(interrupted)));
@@ -159,26 +160,28 @@ final class SendCursors {
         if (!cursors.isEmpty()) {
             beginPasses(replica, context);
         }
-        runs.sort(BY_ORIGIN);
-        return new Delta(runs).toldAt(context.leaseMillis());
+        segments.sort(BY_ORIGIN);
+        return new Delta(segments).toldAt(context.leaseMillis());
     }
 
     /**
      * Adds the next segment of a history, and returns whether that has reached the end of its pass, or the watermark.
      */
-    private static boolean read(History history, Cursor cursor, Budget budget, CoreContext context, List<Run> runs) {
+    private static boolean read(
+            History history, Cursor cursor, Budget budget, CoreContext context, List<Segment> segments) {
         HistoryTransfer transfer = cursor.transfer;
         long end = transfer == null ? history.watermark() : transfer.end();
         if (end <= cursor.at) {
             return true;
         }
-        Run run = transfer == null ? history.readSegment(cursor.at, end, budget) : transfer.read(cursor.at, budget);
-        if (run == null) {
+        Segment segment =
+                transfer == null ? history.readSegment(cursor.at, end, budget) : transfer.read(cursor.at, budget);
+        if (segment == null) {
             return false;
         }
-        runs.add(run);
-        cursor.at = run.upTo();
-        cursor.changes = Math.max(0, cursor.changes - run.entries().size());
+        segments.add(segment);
+        cursor.at = segment.upTo();
+        cursor.changes = Math.max(0, cursor.changes - segment.entries().size());
         if (cursor.at == history.watermark()) {
             context.count(Counter.CONFLATED_FOR_PEERS, cursor.changes);
         }
@@ -186,14 +189,14 @@ final class SendCursors {
     }
 
     /** Adds the writes of origins that have finished their passes, if they are few. */
-    private void addSmallBacklogs(Replica replica, Budget budget, CoreContext context, List<Run> runs) {
+    private void addSmallBacklogs(Replica replica, Budget budget, CoreContext context, List<Segment> segments) {
         int room = context.config().deltaBytes() / EXTRA_SHARE_DIVISOR;
         for (NodeId origin : finished) {
             Cursor cursor = cursors.get(origin);
             History history = cursor == null ? null : replica.historyForSending(origin);
             if (cursor != null && history != null && history.bytesAfter(cursor.at, room) < room) {
-                room -= history.bytesAfter(cursor.at, room) + WireSize.runHeader(origin);
-                if (read(history, cursor, budget, context, runs)) {
+                room -= history.bytesAfter(cursor.at, room) + WireSize.segmentHeader(origin);
+                if (read(history, cursor, budget, context, segments)) {
                     cursors.remove(origin);
                 }
             }

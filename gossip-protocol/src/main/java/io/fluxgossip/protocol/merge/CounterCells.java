@@ -370,8 +370,8 @@ final class CounterCells implements Cells {
     }
 
     /** Returns the last cell of a counter whose lifetime has ended at this time; otherwise empty. */
-    Optional<Entry> lastCellIfOverAt(long leaseMillis) {
-        return lastToEnd().map(CounterCell::entry).filter(last -> last.isOverAt(leaseMillis));
+    Optional<Entry> lastCellIfExpiredAt(long leaseMillis) {
+        return lastToEnd().map(CounterCell::entry).filter(last -> last.isExpiredAt(leaseMillis));
     }
 
     /** Returns the lease for a write that adds nothing, and so ends with the counter; null if that never ends. */
@@ -385,7 +385,8 @@ final class CounterCells implements Cells {
     boolean hasBegunAfter(Entry expired) {
         return cells.stream()
                 .filter(cell -> cell.entry.isShown() && !cell.isAccountedFor())
-                .allMatch(cell -> cell.entry.expires() && expired.isOverAt(cell.endMillis() - cell.entry.ttlMillis()));
+                .allMatch(
+                        cell -> cell.entry.expires() && expired.isExpiredAt(cell.endMillis() - cell.entry.ttlMillis()));
     }
 
     /** Returns the removed cells that are older than the base, which may contain them without naming them. */
@@ -400,7 +401,7 @@ final class CounterCells implements Cells {
 
     @Override
     public CounterCells without(Slot slot, Entry cell) {
-        return of(Cell.withEntry(cells, cell.over(), CounterCell::decode));
+        return of(Cell.withEntry(cells, cell.expired(), CounterCell::decode));
     }
 
     @Override

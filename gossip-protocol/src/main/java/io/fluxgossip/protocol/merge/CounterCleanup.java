@@ -96,7 +96,7 @@ final class CounterCleanup implements CellCleanup {
     public void onCellChanged(Slot slot, Entry entry, Cells before) {
         long writer = Slot.writerOf(entry.key());
         if (entry.expires() && !entry.isShown()) {
-            endIfOver(slot, entry);
+            endIfExpired(slot, entry);
             if (!((CounterCells) before).hasCellOf(writer)) {
                 dropIfOfEarlierCounter(slot, entry);
             }
@@ -116,21 +116,21 @@ final class CounterCleanup implements CellCleanup {
     }
 
     /** Removes all cells of a counter at once if its lifetime has ended, so that readers see no partial sum. */
-    private void endIfOver(Slot slot, Entry cause) {
-        if (isOver(slot)) {
-            store.replace(slot, CounterCells.EMPTY, cause.over());
+    private void endIfExpired(Slot slot, Entry cause) {
+        if (isExpired(slot)) {
+            store.replace(slot, CounterCells.EMPTY, cause.expired());
         }
     }
 
-    private boolean isOver(Slot slot) {
-        return cellsOf(slot).lastCellIfOverAt(writers.leaseMillis()).isPresent();
+    private boolean isExpired(Slot slot) {
+        return cellsOf(slot).lastCellIfExpiredAt(writers.leaseMillis()).isPresent();
     }
 
     /** A journal records no expiry, so it may restore a cell of a counter that had ended and has begun again. */
     private void dropIfOfEarlierCounter(Slot slot, Entry hidden) {
         CounterCells cells = cellsOf(slot);
         if (!hidden.isTombstone() && !hidden.isOwned() && !cells.isEmpty() && cells.hasBegunAfter(hidden)) {
-            store.replace(slot, cells.without(slot, hidden), hidden.over());
+            store.replace(slot, cells.without(slot, hidden), hidden.expired());
         }
     }
 
@@ -234,9 +234,9 @@ final class CounterCleanup implements CellCleanup {
     public void releaseKeptCells() {
         for (Slot slot : overdueSlots()) {
             for (Entry cell : cellsOf(slot).removedBeforeBase()) {
-                store.replace(slot, cellsOf(slot).without(slot, cell), cell.over());
+                store.replace(slot, cellsOf(slot).without(slot, cell), cell.expired());
             }
-            cellsOf(slot).lastCellIfOverAt(writers.leaseMillis()).ifPresent(last -> endIfOver(slot, last));
+            cellsOf(slot).lastCellIfExpiredAt(writers.leaseMillis()).ifPresent(last -> endIfExpired(slot, last));
             trackRemovedCells(slot);
         }
     }
@@ -248,7 +248,7 @@ final class CounterCleanup implements CellCleanup {
      */
     private void reclaim(Slot slot, List<PendingWrite> writes) {
         toReclaim.remove(slot);
-        if (!isOver(slot) && cellsOf(slot).isAbsorbed(writers.ownId())) {
+        if (!isExpired(slot) && cellsOf(slot).isAbsorbed(writers.ownId())) {
             Bytes cell = cellsOf(slot).encodeAddition(writers.nextDot(writers.ownId()), 0);
             writes.add(writeOf(slot, writers.ownId(), cell));
         }
@@ -264,7 +264,7 @@ final class CounterCleanup implements CellCleanup {
                         absorbsRemoved,
                         TimeUnit.MILLISECONDS.toMinutes(writers.nowMillis()),
                         retention);
-        if (cell != null && !isOver(slot)) {
+        if (cell != null && !isExpired(slot)) {
             writes.add(writeOf(slot, writers.absorberId(), cell));
         }
     }

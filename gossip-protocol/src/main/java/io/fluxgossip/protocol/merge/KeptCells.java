@@ -148,7 +148,7 @@ final class KeptCells {
     List<Entry> releaseEnded(Predicate<Entry> hasEnded) {
         Predicate<Kept> isDue = kept -> hasEnded.test(kept.cell);
         return releaseBatch(inSlot -> inSlot.cells.stream().anyMatch(isDue), isDue, CellCleanup.BATCH_SIZE).stream()
-                .map(kept -> kept.cell.isOwned() ? kept.cell.orphaned(true).over() : kept.cell.over())
+                .map(kept -> kept.cell.isOwned() ? kept.cell.hidden(true).expired() : kept.cell.expired())
                 .toList();
     }
 

@@ -121,7 +121,7 @@ public final class MergedTopic {
         List<Entry> held = new ArrayList<>();
         loaded.stream()
                 .filter(cell -> replica.get(cell.key()) == null)
-                .map(Entry::over)
+                .map(Entry::expired)
                 .forEach(held::add);
         loaded = List.of();
         held.addAll(replica.tombstonesAndExpiring());
@@ -190,7 +190,7 @@ public final class MergedTopic {
                 cleanup.onValueRemoved(update, entry == null ? lastWriterOf(update.key()) : entry.origin());
                 if (update.dropped() && replica != null && replica.role() == Role.OBSERVER) {
                     Slot slot = Slot.fromCellKey(previous.key()); // An observer gives up what the members lack.
-                    store.replace(slot, store.cellsOf(slot.key()).without(slot, previous), previous.over());
+                    store.replace(slot, store.cellsOf(slot.key()).without(slot, previous), previous.expired());
                 }
             }
         }
@@ -225,7 +225,7 @@ public final class MergedTopic {
     private static Optional<Entry> cellAfter(Update update) {
         return update.entry() != null
                 ? Optional.of(update.entry())
-                : Optional.ofNullable(update.previous()).map(Entry::over);
+                : Optional.ofNullable(update.previous()).map(Entry::expired);
     }
 
     /** Applies cells to the store, and records what has to be cleaned up later. */
@@ -278,7 +278,7 @@ public final class MergedTopic {
     }
 
     private boolean hasEnded(Entry cell) {
-        return cell.isOverAt(writers.leaseMillis())
+        return cell.isExpiredAt(writers.leaseMillis())
                 || (cell.isOwned() && presence.statusOf(cell.origin().life()) != WriterPresence.Status.PRESENT);
     }
 

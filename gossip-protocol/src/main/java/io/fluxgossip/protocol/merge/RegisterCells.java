@@ -83,7 +83,7 @@ final class RegisterCells implements Cells {
         /** Whether this cell replaces another one for the rest of its lifetime. An owned cell may end at any time. */
         boolean replacesUntilEndOf(RegisterCell other) {
             Lease lease = Objects.requireNonNull(other.entry.lease());
-            boolean lastsAsLong = !entry.isOwned() && !lease.owned() && !entry.isOverAt(lease.endMillis() - 1);
+            boolean lastsAsLong = !entry.isOwned() && !lease.owned() && !entry.isExpiredAt(lease.endMillis() - 1);
             return lastsAsLong && context.covers(other.dot);
         }
 
@@ -138,7 +138,7 @@ final class RegisterCells implements Cells {
 
     @Override
     public RegisterCells without(Slot slot, Entry cell) {
-        List<RegisterCell> rest = Cell.withEntry(cells, cell.over(), RegisterCell::decode);
+        List<RegisterCell> rest = Cell.withEntry(cells, cell.expired(), RegisterCell::decode);
         return new RegisterCells(rest.stream()
                 .map(other -> other.replaced(isInAnyContext(other.dot, rest)))
                 .toList());

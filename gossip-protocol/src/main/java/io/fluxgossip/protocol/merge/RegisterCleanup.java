@@ -142,7 +142,7 @@ final class RegisterCleanup implements CellCleanup {
         List<PendingWrite> writes = new ArrayList<>();
         toRestore.forEach((cellKey, cell) -> {
             Entry remaining = cell.toldAt(writers.nowMillis());
-            if (!store.registerOf(Slot.fromCellKey(cellKey)).replaces(cell) && !cell.isOverAt(writers.nowMillis())) {
+            if (!store.registerOf(Slot.fromCellKey(cellKey)).replaces(cell) && !cell.isExpiredAt(writers.nowMillis())) {
                 writes.add(PendingWrite.ofCleanup(cellKey, Objects.requireNonNull(cell.value()), remaining.lease()));
             }
         });

@@ -157,7 +157,7 @@ public sealed interface DigestResponse {
      * @param unproven the parts of the requested ranges that the responding node cannot prove, as empty segments
      * @param retired empty segments for the ranges that no digest shows, if requested
      */
-    record Proof(String topic, Delta unproven, List<Run> retired) implements DigestResponse {
+    record Proof(String topic, Delta unproven, List<Segment> retired) implements DigestResponse {
         public Proof {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(unproven, "unproven");

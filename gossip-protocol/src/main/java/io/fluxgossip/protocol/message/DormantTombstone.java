@@ -5,7 +5,7 @@ package io.fluxgossip.protocol.message;
  * certificate in Demers et al. 1987). It still supersedes older values of the key on every node that receives it.
  *
  * @param keyHash the {@link io.fluxgossip.model.Bytes#longHash} of the deleted key
- * @param timestamp the timestamp of the delete, positive; its origin is that of the {@link Run} that contains it
+ * @param timestamp the timestamp of the delete, positive; its origin is that of the {@link Segment} that contains it
  */
 public record DormantTombstone(long keyHash, long timestamp) {
 

@@ -43,13 +43,13 @@ public final class WireSize {
     }
 
     /** Returns the largest size of a segment of this origin without its entries, in bytes. */
-    public static int runHeader(NodeId origin) {
+    public static int segmentHeader(NodeId origin) {
         return bytesField(0) + node(origin) + 4 * LONG_FIELD + 10;
     }
 
-    /** Works like {@link #runHeader(NodeId)} for a segment that names the end of a step, or 0 for none. */
-    public static int runHeader(NodeId origin, long lastStep) {
-        return runHeader(origin) + (lastStep == 0 ? 0 : LONG_FIELD);
+    /** Works like {@link #segmentHeader(NodeId)} for a segment that names the end of a step, or 0 for none. */
+    public static int segmentHeader(NodeId origin, long lastStep) {
+        return segmentHeader(origin) + (lastStep == 0 ? 0 : LONG_FIELD);
     }
 
     /** Returns the largest size of a member state in a message, in bytes. */
@@ -100,7 +100,7 @@ public final class WireSize {
             case DigestResponse.Proof proof ->
                 delta(proof.unproven())
                         + proof.retired().stream()
-                                .mapToInt(run -> delta(Delta.of(run)))
+                                .mapToInt(segment -> delta(Delta.of(segment)))
                                 .sum();
         };
     }
@@ -108,11 +108,11 @@ public final class WireSize {
     /** Returns the largest size of the segments of a delta in a message, in bytes. */
     public static int delta(Delta delta) {
         int size = 0;
-        for (Run run : delta.runs()) {
-            size += runHeader(run.origin(), run.lastStep())
-                    + DORMANT_TOMBSTONE * run.deleted().size()
-                    + OVERSIZED * run.oversized().size();
-            for (Entry entry : run.entries()) {
+        for (Segment segment : delta.segments()) {
+            size += segmentHeader(segment.origin(), segment.lastStep())
+                    + DORMANT_TOMBSTONE * segment.deleted().size()
+                    + OVERSIZED * segment.oversized().size();
+            for (Entry entry : segment.entries()) {
                 size += entry(entry);
             }
         }

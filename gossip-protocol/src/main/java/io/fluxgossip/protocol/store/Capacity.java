@@ -6,7 +6,7 @@ import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Occupancy;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -137,7 +137,7 @@ public final class Capacity {
     }
 
     /** Returns the room that the values of a segment take by themselves. Its deletes count only as heap. */
-    Need sizeOf(Run segment) {
+    Need sizeOf(Segment segment) {
         HeapBudget.Account heap = keyIndex.heapAccount();
         long values = 0;
         long bytes = 0;

@@ -91,7 +91,7 @@ final class Consistency {
         }
         require("number of entries in the table", entries, inTable);
         require("count of tombstones", tombstones, index.tombstoneCount());
-        require("count of hidden values", hidden, index.orphanCount());
+        require("count of hidden values", hidden, index.hiddenCount());
         require("count of bytes", payloadBytes, index.bytes());
         require("heap account", heapBytes, index.heapAccount().entryBytes());
     }

@@ -5,7 +5,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.table.VersionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the deltas with which a replica answers the requests of an exchange. A <i>delta</i> is a list of segments
- * ({@link Run}) with the entries that the peer lacks, up to a {@link Budget} of bytes.
+ * ({@link Segment}) with the entries that the peer lacks, up to a {@link Budget} of bytes.
  *
  * <p>The peer describes what it lacks in one of three ways: by a digest ({@link #writesAfter}), by a Bloom filter of
  * what it holds ({@link #writesMissingFrom}), or by a list of versions ({@link #writesWithVersions}). A digest has a
@@ -45,7 +45,7 @@ public record DeltaBuilder(
      * @param peerWatermarks the origins that the peer requests, each with the watermark of the peer
      */
     public Excerpt writesAfter(Digest peerWatermarks, Budget budget) {
-        List<Run> segments = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         boolean hasMore = false;
         for (Map.Entry<NodeId, Long> requested : peerWatermarks.watermarks().entrySet()) {
             History history = historyForSending.apply(requested.getKey());
@@ -53,7 +53,7 @@ public record DeltaBuilder(
             if (history == null || history.watermark() <= peerWatermark) {
                 continue;
             }
-            Run segment = hasMore || budget.isSpent()
+            Segment segment = hasMore || budget.isSpent()
                     ? null
                     : history.readSegment(peerWatermark, history.watermark(), budget);
             if (segment != null) {
@@ -99,7 +99,7 @@ public record DeltaBuilder(
 
     /** Returns the writes that are not in a peer's filter, origin by origin and oldest first, up to the budget. */
     public Excerpt writesMissingFrom(VersionFilter peerHolds, Budget budget) {
-        List<Run> segments = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         boolean allFit = true;
         for (History history : histories.values()) {
             allFit = allFit && history.addMissingFrom(peerHolds, budget, segments);
@@ -114,13 +114,13 @@ public record DeltaBuilder(
      * @param versions sorted by origin, then by timestamp
      */
     public Excerpt writesWithVersions(SortedSet<Version> versions, Budget budget) {
-        List<Run> segments = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         for (Version version : versions) {
             History history = histories.get(version.origin());
             if (history == null) {
                 continue;
             }
-            Run segment =
+            Segment segment =
                     budget.isSpent() ? null : history.readSegment(version.timestamp() - 1, version.timestamp(), budget);
             if (segment == null) {
                 return new Excerpt(new Delta(segments), true);

@@ -6,7 +6,7 @@ import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Dropped;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.table.DormantTombstones;
 import io.fluxgossip.protocol.table.EntryTimeline;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a replica that one origin has written, ordered by timestamp. The segments ({@link Run}) that are sent to
+ * The part of a replica that one origin has written, ordered by timestamp. The segments ({@link Segment}) that are sent to
  * peers and journals are read from it.
  *
  * <p>It contains only <i>current</i> writes, which are the last known ones to their keys. Each is either an entry or a
@@ -367,7 +367,7 @@ public final class History {
      * @param segments the list to which the segments are added
      * @return whether all of them fit the budget
      */
-    boolean addMissingFrom(VersionFilter peerHolds, Budget budget, List<Run> segments) {
+    boolean addMissingFrom(VersionFilter peerHolds, Budget budget, List<Segment> segments) {
         SegmentReader upToWatermark = new SegmentReader(this, 0, watermark());
         SegmentReader afterWatermark = new SegmentReader(this, watermark(), Long.MAX_VALUE);
         return upToWatermark.addMissingFrom(peerHolds, budget, /* gapFree= */ true, segments)
@@ -375,8 +375,8 @@ public final class History {
     }
 
     /** Returns an empty segment for each part without a current write of the ranges beyond gaps, as far as they fit. */
-    List<Run> emptySegmentsBeyondGaps(Budget budget) {
-        List<Run> segments = new ArrayList<>();
+    List<Segment> emptySegmentsBeyondGaps(Budget budget) {
+        List<Segment> segments = new ArrayList<>();
         int writesLeft = ReceivedRanges.MAX_RANGES;
         for (Map.Entry<Long, Long> range : ranges.heldOutOfOrder().entrySet()) {
             for (long after = range.getKey(); after < range.getValue() && writesLeft-- > 0 && !budget.isSpent(); ) {
@@ -392,7 +392,7 @@ public final class History {
     }
 
     /** Returns the entries of this history that are in the range of a segment, but not among its entries. */
-    List<Entry> entriesMissingFrom(Run segment) {
+    List<Entry> entriesMissingFrom(Segment segment) {
         List<Entry> missing = new ArrayList<>();
         List<Entry> inSegment = segment.entries();
         int next = 0;
@@ -416,8 +416,8 @@ public final class History {
      * write fits. The bytes of the segment are subtracted from the budget.
      */
     @Nullable
-    public Run readSegment(long after, long upTo, Budget budget) {
-        budget.charge(WireSize.runHeader(origin, lastStep));
+    public Segment readSegment(long after, long upTo, Budget budget) {
+        budget.charge(WireSize.segmentHeader(origin, lastStep));
         return new SegmentReader(this, after, upTo).readSegment(budget);
     }
 }

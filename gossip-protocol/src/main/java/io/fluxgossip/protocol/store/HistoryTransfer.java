@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.context.ByteAllowance;
 import io.fluxgossip.protocol.message.Budget;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import java.util.Iterator;
 import java.util.NavigableMap;
@@ -77,7 +77,7 @@ public final class HistoryTransfer {
     /**
      * Returns the longest segment after a timestamp before {@link #end} that fits the budget; null if no write fits.
      */
-    public @Nullable Run read(long after, Budget budget) {
+    public @Nullable Segment read(long after, Budget budget) {
         if (after < position) {
             horizon = 0;
         }
@@ -89,8 +89,9 @@ public final class HistoryTransfer {
                         one.byTimestamp > history.gcWatermark().timestamp() && !history.contains(one.entry.timestamp()))
                 .map(Superseded::entry)
                 .iterator();
-        budget.charge(WireSize.runHeader(history.origin(), history.lastStep()));
-        Run segment = new SegmentReader(history, after, end(), superseded, horizon == 0 ? history.horizon() : horizon)
+        budget.charge(WireSize.segmentHeader(history.origin(), history.lastStep()));
+        Segment segment = new SegmentReader(
+                        history, after, end(), superseded, horizon == 0 ? history.horizon() : horizon)
                 .readSegment(budget);
         releaseUpTo(segment == null ? after : segment.upTo());
         return segment;

@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -16,17 +16,17 @@ final class JoinedSegments {
     private final long horizon;
     private final long lastStep;
     private final BiPredicate<Long, Long> isCurrent;
-    private final List<Run> joined = new ArrayList<>();
+    private final List<Segment> joined = new ArrayList<>();
 
     // The segment that is being built: its first part, its range, and its content.
-    private Run first;
+    private Segment first;
     private long after;
     private long upTo;
     private final List<Entry> entries = new ArrayList<>();
     private final List<DormantTombstone> deleted = new ArrayList<>();
     private final List<Long> oversized = new ArrayList<>();
 
-    private JoinedSegments(Run first, long horizon, long lastStep, BiPredicate<Long, Long> isCurrent) {
+    private JoinedSegments(Segment first, long horizon, long lastStep, BiPredicate<Long, Long> isCurrent) {
         this.first = first;
         this.after = first.after();
         this.upTo = first.after();
@@ -42,9 +42,9 @@ final class JoinedSegments {
      * @param horizon the horizon of the results, at which the remaining writes are current
      * @param isCurrent tests the hash of the key and the timestamp of a write
      */
-    static List<Run> of(List<Run> sorted, long horizon, long lastStep, BiPredicate<Long, Long> isCurrent) {
+    static List<Segment> of(List<Segment> sorted, long horizon, long lastStep, BiPredicate<Long, Long> isCurrent) {
         JoinedSegments segments = new JoinedSegments(sorted.getFirst(), horizon, lastStep, isCurrent);
-        for (Run segment : sorted) {
+        for (Segment segment : sorted) {
             if (segment.upTo() > segments.upTo) {
                 segments.append(segment);
             }
@@ -53,7 +53,7 @@ final class JoinedSegments {
         return segments.joined;
     }
 
-    private void append(Run segment) {
+    private void append(Segment segment) {
         if (!isContinuedBy(segment)) {
             flush();
             first = segment;
@@ -69,7 +69,7 @@ final class JoinedSegments {
         upTo = segment.upTo();
     }
 
-    private boolean isContinuedBy(Run segment) {
+    private boolean isContinuedBy(Segment segment) {
         return segment.after() <= upTo
                 && segment.gcWatermark() == first.gcWatermark()
                 && segment.dropped() == first.dropped()
@@ -81,7 +81,7 @@ final class JoinedSegments {
     }
 
     private void flush() {
-        joined.add(new Run(
+        joined.add(new Segment(
                 first.origin(),
                 after,
                 upTo,

@@ -9,7 +9,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.table.ReceivedRanges;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -294,8 +294,8 @@ public final class JournalCursor implements PieceReader {
     @Override
     public State next(long nowMillis) {
         Budget budget = new Budget(PIECE_BYTES);
-        List<Run> segments = new ArrayList<>();
-        List<Run> beyondGaps = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
+        List<Segment> beyondGaps = new ArrayList<>();
         boolean allFit = true;
         while (allFit && !dirtyOrigins.isEmpty()) {
             NodeId origin = dirtyOrigins.first();
@@ -349,7 +349,7 @@ public final class JournalCursor implements PieceReader {
     }
 
     /** Adds the segments of a history that are not in a piece yet, and returns whether all of them fit the budget. */
-    private boolean emitHistory(History history, Budget budget, List<Run> segments, List<Run> beyondGaps) {
+    private boolean emitHistory(History history, Budget budget, List<Segment> segments, List<Segment> beyondGaps) {
         ReceivedRanges ranges = emitted.computeIfAbsent(history.origin(), _ -> new ReceivedRanges());
         long limit = copyUpTo.getOrDefault(history.origin(), Long.MAX_VALUE);
         boolean allFit = emitRange(history, ranges, 0, Math.min(history.watermark(), limit), budget, segments);
@@ -362,16 +362,21 @@ public final class JournalCursor implements PieceReader {
 
     /** Adds a segment for {@code (after, upTo]} without its emitted prefix, and returns whether all of it fits. */
     private boolean emitRange(
-            History history, ReceivedRanges emittedRanges, long after, long upTo, Budget budget, List<Run> segments) {
+            History history,
+            ReceivedRanges emittedRanges,
+            long after,
+            long upTo,
+            Budget budget,
+            List<Segment> segments) {
         long emittedUpTo = emittedRanges.endOfKnownRangeAfter(after);
         if (emittedUpTo >= upTo) {
             return true;
         }
-        Run segment = budget.isSpent() ? null : history.readSegment(emittedUpTo, upTo, budget);
+        Segment segment = budget.isSpent() ? null : history.readSegment(emittedUpTo, upTo, budget);
         if (segment == null) {
             return false;
         }
-        Run stored = withStoredStep(segment, history);
+        Segment stored = withStoredStep(segment, history);
         segments.add(stored);
         if (stored.horizon() > stored.upTo()) {
             awaitedHorizons.merge(history.origin(), stored.horizon(), Math::max);
@@ -385,7 +390,7 @@ public final class JournalCursor implements PieceReader {
      * ends with what this node holds. The history's own horizon may lie further, since single writes do not wait for
      * theirs, and a restart would then leave out all that is stored.
      */
-    private static Run withStoredStep(Run segment, History history) {
+    private static Segment withStoredStep(Segment segment, History history) {
         long lastStep = Math.min(history.lastStep(), history.reach());
         return lastStep > segment.after()
                 ? segment.withHorizon(history.reach()).withLastStep(lastStep)
@@ -396,7 +401,7 @@ public final class JournalCursor implements PieceReader {
      * Turns pending removals into end segments, up to {@value #MAX_REMOVED_KEYS}. A key that still has an entry or a
      * tombstone needs none, since an ordinary segment carries that.
      */
-    private void emitRemovals(List<Run> endSegments) {
+    private void emitRemovals(List<Segment> endSegments) {
         Iterator<Map.Entry<Long, Version>> removals = pendingRemovals.entrySet().iterator();
         while (removals.hasNext() && endSegments.size() < MAX_REMOVED_KEYS) {
             Map.Entry<Long, Version> removal = removals.next();
@@ -404,12 +409,13 @@ public final class JournalCursor implements PieceReader {
             Version removed = removal.getValue();
             if (!replica.keyIndex().containsKeyHash(keyHash)) {
                 DormantTombstone write = new DormantTombstone(keyHash, removed.timestamp());
-                Run end = Run.end(removed.origin(), write, Math.max(replica.gcWatermark(), removed.timestamp()));
+                Segment end =
+                        Segment.end(removed.origin(), write, Math.max(replica.gcWatermark(), removed.timestamp()));
                 History history = replica.historyForSending(removed.origin());
                 endSegments.add(history == null ? end : end.withDropped(history.droppedAt(write.timestamp())));
             }
             removals.remove();
         }
-        endSegments.sort(Comparator.comparing(Run::origin).thenComparingLong(Run::after));
+        endSegments.sort(Comparator.comparing(Segment::origin).thenComparingLong(Segment::after));
     }
 }

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -62,23 +62,24 @@ public final class JournalReader {
      * Returns the segments that are complete with this one. The rest of a step may follow in a later record, which a
      * crash may have lost. A record states that by a horizon beyond its segment, with or without the end of the step.
      */
-    private List<Run> wholeSteps(Run segment) {
+    private List<Segment> wholeSteps(Segment segment) {
         boolean isWithinStep = segment.horizon() > segment.upTo() && segment.lastStep() == 0;
         return replica.staged().offer(isWithinStep ? segment.ordered() : segment);
     }
 
     /** @param toMerge returns the segments that may be merged now that one has been read */
-    private void merge(Delta delta, long writtenMillis, Function<Run, List<Run>> toMerge) {
-        long lastWrite = delta.runs().stream().mapToLong(Run::upTo).max().orElse(0);
+    private void merge(Delta delta, long writtenMillis, Function<Segment, List<Segment>> toMerge) {
+        long lastWrite =
+                delta.segments().stream().mapToLong(Segment::upTo).max().orElse(0);
         // A record that seems older than its writes was dated by a clock that was behind.
         long heldMillis = Math.max(writtenMillis, (lastWrite >> Version.COUNTER_BITS) - CLOCK_TOLERANCE_MILLIS);
-        for (Run segment : delta.heldAt(heldMillis).runs()) {
+        for (Segment segment : delta.heldAt(heldMillis).segments()) {
             if (segment.isEnd()) {
                 segment.deleted().forEach(write -> applyRemoval(write, segment));
             } else {
                 // Owned values stay hidden until their owner is seen again. No timestamp is refused as too high.
-                for (Run whole : toMerge.apply(segment)) {
-                    replica.restore(whole.orphaned(), discardedUpdates);
+                for (Segment whole : toMerge.apply(segment)) {
+                    replica.restore(whole.hidden(), discardedUpdates);
                     discardedUpdates.clear();
                 }
             }
@@ -89,7 +90,7 @@ public final class JournalReader {
      * Applies the record of a value that was removed without leaving a tombstone. The journal may have restored that
      * value or an older one of its key; either is removed.
      */
-    private void applyRemoval(DormantTombstone removed, Run end) {
+    private void applyRemoval(DormantTombstone removed, Segment end) {
         KeyIndex keyIndex = replica.keyIndex();
         if (end.hasDroppedValues()) {
             History history = keyIndex.histories().getOrCreate(end.origin());
@@ -116,8 +117,8 @@ public final class JournalReader {
     /** Hides the values whose lifetime has ended by this time. They are kept, since the clock may be wrong. */
     public void hideExpired(long nowMillis) {
         for (Entry entry : replica.tombstonesAndExpiring()) {
-            if (entry.isShown() && entry.isOverAt(nowMillis)) {
-                replica.replace(entry, entry.orphaned(true));
+            if (entry.isShown() && entry.isExpiredAt(nowMillis)) {
+                replica.replace(entry, entry.hidden(true));
             }
         }
     }

@@ -65,7 +65,7 @@ final class KeyIndex {
     private HeapBudget.Account heapAccount = HeapBudget.unlimited().openAccount(HeapBudget.Kind.VALUE);
 
     private volatile int tombstoneCount;
-    private volatile int orphanCount;
+    private volatile int hiddenCount;
     private volatile int dormantCount;
 
     /**
@@ -180,8 +180,8 @@ final class KeyIndex {
     }
 
     /** Returns the number of values that are hidden from readers. */
-    int orphanCount() {
-        return orphanCount;
+    int hiddenCount() {
+        return hiddenCount;
     }
 
     /**
@@ -572,10 +572,10 @@ final class KeyIndex {
             int count = tombstoneCount + tombstoneChange;
             tombstoneCount = count;
         }
-        int orphanChange = countIfOrphan(current) - countIfOrphan(previous);
-        if (orphanChange != 0) {
-            int count = orphanCount + orphanChange;
-            orphanCount = count;
+        int hiddenChange = countIfHidden(current) - countIfHidden(previous);
+        if (hiddenChange != 0) {
+            int count = hiddenCount + hiddenChange;
+            hiddenCount = count;
         }
     }
 
@@ -591,7 +591,7 @@ final class KeyIndex {
         return entry != null && entry.expires() ? 1 : 0;
     }
 
-    private static int countIfOrphan(@Nullable Entry entry) {
+    private static int countIfHidden(@Nullable Entry entry) {
         return entry != null && !entry.isTombstone() && !entry.isShown() ? 1 : 0;
     }
 }

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -67,9 +67,10 @@ public final class RecentFirstReader implements PieceReader {
     public Message.State next(long nowMillis) {
         Budget budget = recent.newBudget();
         Message.State first = recent.next(nowMillis, budget);
-        Delta recentEvents = new Delta(Stream.concat(first.delta().runs().stream(), first.beyondGaps().runs().stream())
-                .sorted(Comparator.comparing(Run::origin).thenComparingLong(Run::after))
-                .toList());
+        Delta recentEvents =
+                new Delta(Stream.concat(first.delta().segments().stream(), first.beyondGaps().segments().stream())
+                        .sorted(Comparator.comparing(Segment::origin).thenComparingLong(Segment::after))
+                        .toList());
         if (!first.last()) {
             return new Message.State(first.topic(), Delta.EMPTY, recentEvents, /* last= */ false);
         }

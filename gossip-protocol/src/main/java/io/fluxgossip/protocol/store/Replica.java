@@ -14,7 +14,7 @@ import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Dropped;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.MergeResult.Refusal;
 import io.fluxgossip.protocol.table.PackedEvents;
 import io.fluxgossip.protocol.table.StoreSnapshot;
@@ -57,7 +57,7 @@ public final class Replica implements Store {
     private Predicate<Entry> keyNeededTest = tombstone -> false;
     private final KeyIndex keyIndex;
     private final Capacity capacity;
-    private final RunMerge merge;
+    private final SegmentMerge merge;
     private final DeltaBuilder deltaBuilder;
     private Role role = Role.MEMBER;
 
@@ -73,7 +73,7 @@ public final class Replica implements Store {
         this.writer = self;
         this.keyIndex = new KeyIndex(/* comparesStates= */ !holdsEvents);
         this.capacity = new Capacity(keyIndex, limits, holdsEvents);
-        this.merge = new RunMerge(keyIndex, capacity, holdsEvents);
+        this.merge = new SegmentMerge(keyIndex, capacity, holdsEvents);
         this.deltaBuilder = new DeltaBuilder(keyIndex.histories().listed(), keyIndex.histories()::forSending);
         this.expectedPeerState = new ExpectedPeerState(keyIndex);
         this.staged = new StagedSegments(keyIndex, capacity);
@@ -137,14 +137,14 @@ public final class Replica implements Store {
     }
 
     /** Returns whether a received segment has to pass {@link #stage}, since it may not be merged by itself. */
-    public boolean needsStaging(Run segment) {
+    public boolean needsStaging(Segment segment) {
         return kind == TopicKind.VALUES
                 && (staged.concerns(segment) || slices.contains(segment.origin()))
                 && !segment.origin().equals(writer);
     }
 
     /** Returns the segments to {@link #apply} now that this one has arrived; see {@link StagedSegments#offer}. */
-    public List<Run> stage(Run segment) {
+    public List<Segment> stage(Segment segment) {
         return needsStaging(segment) ? staged.offer(segment) : List.of(segment);
     }
 
@@ -240,7 +240,7 @@ public final class Replica implements Store {
     @Override
     public int size() {
         // The counters are not read atomically, so the difference may be negative during a write.
-        return Math.max(0, keyIndex.size() - keyIndex.tombstoneCount() - keyIndex.orphanCount());
+        return Math.max(0, keyIndex.size() - keyIndex.tombstoneCount() - keyIndex.hiddenCount());
     }
 
     @Override
@@ -382,8 +382,8 @@ public final class Replica implements Store {
      * #recentlyRetired} origins, and those beyond a gap that a departed origin has left. A new node would take their
      * deleted values for new. Retired origins are in their order, so that the new node forgets the oldest first, too.
      */
-    public List<Run> rangesOutsideTheDigest(Budget budget) {
-        List<Run> segments = new ArrayList<>();
+    public List<Segment> rangesOutsideTheDigest(Budget budget) {
+        List<Segment> segments = new ArrayList<>();
         for (History history : historiesToSend().values()) {
             if (history.ranges().hasGap() && !keyIndex.histories().isActive(history.origin())) {
                 segments.addAll(history.emptySegmentsBeyondGaps(budget));
@@ -428,7 +428,7 @@ public final class Replica implements Store {
 
     /** Returns the number of values that are hidden from readers, such as those of absent owners. */
     public int hiddenCount() {
-        return keyIndex.orphanCount();
+        return keyIndex.hiddenCount();
     }
 
     /** Returns the number of dormant tombstones. */
@@ -463,7 +463,7 @@ public final class Replica implements Store {
 
     /** Replaces a value that has expired with a tombstone of the same version. */
     public Update expire(Entry value) {
-        return replace(value, value.over());
+        return replace(value, value.expired());
     }
 
     /**
@@ -472,7 +472,7 @@ public final class Replica implements Store {
      */
     public Update drop(Entry value) {
         keyIndex.histories().getOrCreate(value.origin()).markDropped(value.timestamp(), Dropped.of(value));
-        return replace(value, value.orphaned(value.isOwned()).over());
+        return replace(value, value.hidden(value.isOwned()).expired());
     }
 
     /** Removes an entry without leaving a tombstone, unless another write to its key has replaced it. */
@@ -495,7 +495,7 @@ public final class Replica implements Store {
     }
 
     /** Returns the held entries that are in the range of a segment, but not among its entries. */
-    public List<Entry> entriesMissingFrom(Run segment) {
+    public List<Entry> entriesMissingFrom(Segment segment) {
         History history = histories().get(segment.origin());
         return history == null ? List.of() : history.entriesMissingFrom(segment);
     }
@@ -638,7 +638,7 @@ public final class Replica implements Store {
      * @param maxTimestamp the highest timestamp that is not too far in the future
      * @param updates the list to which the resulting changes are added
      */
-    public MergeResult apply(Run segment, long maxTimestamp, List<Update> updates) {
+    public MergeResult apply(Segment segment, long maxTimestamp, List<Update> updates) {
         if (!segment.origin().equals(writer)) {
             return merge.merge(segment, /* recognizesDeleted= */ role != Role.OBSERVER, maxTimestamp, updates);
         }
@@ -649,7 +649,7 @@ public final class Replica implements Store {
     }
 
     /** Merges a segment of a journal. It may repeat a range with a value that this node had lost and received again. */
-    void restore(Run segment, List<Update> updates) {
+    void restore(Segment segment, List<Update> updates) {
         if (!segment.origin().equals(writer)) {
             merge.merge(segment, /* recognizesDeleted= */ false, Long.MAX_VALUE, updates);
         }

@@ -130,8 +130,8 @@ final class Restamping {
             return;
         }
         long endMillis = leaseMillis + FOREIGN_COPY_MILLIS;
-        Lease lease = old.isOwned() && isForeign(old) && !old.isOverAt(endMillis)
-                ? new Lease(FOREIGN_COPY_MILLIS, endMillis, /* owned= */ true, /* orphaned= */ false)
+        Lease lease = old.isOwned() && isForeign(old) && !old.isExpiredAt(endMillis)
+                ? new Lease(FOREIGN_COPY_MILLIS, endMillis, /* owned= */ true, /* hidden= */ false)
                 : old.lease();
         long timestamp = assignTimestamp(old.timestamp(), preferredTimestamp(old));
         Entry moved = new Entry(old.key(), old.value(), timestamp, newHistory.origin(), lease, old.seenMillis());

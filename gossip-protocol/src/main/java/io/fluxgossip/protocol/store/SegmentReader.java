@@ -4,7 +4,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.table.DormantTombstones;
 import io.fluxgossip.protocol.table.EntryTimeline;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds segments ({@link Run}) from the range {@code (after, upTo]} of a {@link History}. An instance serves one call
+ * Builds segments ({@link Segment}) from the range {@code (after, upTo]} of a {@link History}. An instance serves one call
  * of {@link #readSegment} or {@link #addMissingFrom}, during which the history must not change.
  *
  * <p>A history keeps two sorted lists: its entries, and its dormant tombstones, which are deletes of which only the
@@ -159,7 +159,7 @@ final class SegmentReader {
      * it does not delay later entries.
      */
     @Nullable
-    Run readSegment(Budget budget) {
+    Segment readSegment(Budget budget) {
         while (selectNext()) {
             int wireBytes = selectedWireBytes();
             boolean isOversized = budget.isOversized(wireBytes);
@@ -188,7 +188,7 @@ final class SegmentReader {
      * @param segments the list to which the segments are added
      * @return whether all missing writes fit the budget
      */
-    boolean addMissingFrom(VersionFilter peerHolds, Budget budget, boolean gapFree, List<Run> segments) {
+    boolean addMissingFrom(VersionFilter peerHolds, Budget budget, boolean gapFree, List<Segment> segments) {
         long segmentAfter = after;
         while (selectNext()) {
             long previousTimestamp = lastVisited;
@@ -201,7 +201,7 @@ final class SegmentReader {
             }
             boolean startsSegment = collectedEntries.isEmpty() && collectedTombstones.isEmpty();
             if (startsSegment) {
-                budget.charge(WireSize.runHeader(history.origin(), history.lastStep()));
+                budget.charge(WireSize.segmentHeader(history.origin(), history.lastStep()));
                 segmentAfter = gapFree ? previousTimestamp : lastVisited - 1;
             }
             if (!budget.spend(selectedWireBytes())) {
@@ -218,7 +218,7 @@ final class SegmentReader {
     }
 
     /** Adds the collected writes, if there are any, as a segment that ends with the last of them. */
-    private void flushSegment(List<Run> segments, long segmentAfter) {
+    private void flushSegment(List<Segment> segments, long segmentAfter) {
         if (!collectedEntries.isEmpty() || !collectedTombstones.isEmpty()) {
             segments.add(buildSegment(segmentAfter, lastCollectedTimestamp()));
         }
@@ -234,8 +234,8 @@ final class SegmentReader {
     }
 
     /** Returns a segment with the collected writes, and begins an empty collection. */
-    private Run buildSegment(long segmentAfter, long segmentUpTo) {
-        Run segment = new Run(
+    private Segment buildSegment(long segmentAfter, long segmentUpTo) {
+        Segment segment = new Segment(
                 history.origin(),
                 segmentAfter,
                 segmentUpTo,

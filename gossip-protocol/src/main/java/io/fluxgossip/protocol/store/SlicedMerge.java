@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,9 +23,9 @@ public final class SlicedMerge {
     public static final int SLICE_WRITES = 4_096;
 
     /** Segments of one origin, with the peer whose message has completed them. */
-    public record Slice(List<Run> segments, NodeId source) {}
+    public record Slice(List<Segment> segments, NodeId source) {}
 
-    private record Pending(Queue<Run> segments, NodeId source) {}
+    private record Pending(Queue<Segment> segments, NodeId source) {}
 
     private final KeyIndex keyIndex;
     private final Capacity capacity;
@@ -48,7 +48,7 @@ public final class SlicedMerge {
     long writeCount() {
         return byOrigin.values().stream()
                 .flatMap(pending -> pending.segments.stream())
-                .mapToLong(Run::writeCount)
+                .mapToLong(Segment::writeCount)
                 .sum();
     }
 
@@ -57,14 +57,14 @@ public final class SlicedMerge {
     }
 
     /** Queues segments of one origin, in the order of their beginnings. */
-    public void add(List<Run> segments, NodeId source) {
+    public void add(List<Segment> segments, NodeId source) {
         if (!isRunning()) {
             keyIndex.wholeStates().freeze();
         }
         NodeId origin = segments.getFirst().origin();
         History history = keyIndex.histories().getOrCreate(origin);
         Pending pending = byOrigin.computeIfAbsent(origin, _ -> new Pending(new ArrayDeque<>(), source));
-        for (Run segment : segments) {
+        for (Segment segment : segments) {
             pending.segments.add(segment);
             keyIndex.heapAccount().addStaged(capacity.sizeOf(segment).heapBytes());
             if (segment.after() <= history.endOfMergedAfter(0)) {
@@ -77,10 +77,10 @@ public final class SlicedMerge {
     public Slice next() {
         NodeId origin = byOrigin.firstEntry().getKey();
         Pending pending = byOrigin.firstEntry().getValue();
-        List<Run> slice = new ArrayList<>();
+        List<Segment> slice = new ArrayList<>();
         int writes = 0;
         while (writes < SLICE_WRITES && !pending.segments.isEmpty()) {
-            Run segment = pending.segments.remove();
+            Segment segment = pending.segments.remove();
             slice.add(segment);
             writes += 1 + segment.writeCount();
             keyIndex.heapAccount().addStaged(-capacity.sizeOf(segment).heapBytes());

@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Capacity.Need;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,10 +32,10 @@ final class Stage {
 
     private static final int SLACK_DIVISOR = 8;
 
-    private final Function<Run, Need> sizeOfWrites;
+    private final Function<Segment, Need> sizeOfWrites;
 
     /** The segments by their beginning. */
-    private final NavigableMap<Long, List<Run>> segments = new TreeMap<>();
+    private final NavigableMap<Long, List<Segment>> segments = new TreeMap<>();
 
     /** The ranges that the segments cover, by their beginning. They neither touch nor overlap. */
     private final NavigableMap<Long, Long> ranges = new TreeMap<>();
@@ -51,7 +51,7 @@ final class Stage {
     /** The size of the writes that were left when the superseded ones were last removed. */
     private Need compactedSize = Need.NONE;
 
-    Stage(Function<Run, Need> sizeOfWrites) {
+    Stage(Function<Segment, Need> sizeOfWrites) {
         this.sizeOfWrites = sizeOfWrites;
     }
 
@@ -93,12 +93,12 @@ final class Stage {
         return end;
     }
 
-    boolean covers(Run segment) {
+    boolean covers(Segment segment) {
         return endAfter(segment.after()) >= segment.upTo();
     }
 
     /** A segment whose range is covered is still of use if it leads to an earlier state. */
-    void add(Run segment) {
+    void add(Segment segment) {
         if (covers(segment) && segment.horizon() >= lastHorizon) {
             return;
         }
@@ -117,7 +117,7 @@ final class Stage {
     }
 
     /** Returns the size of the writes. */
-    private Need insert(Run segment) {
+    private Need insert(Segment segment) {
         segments.computeIfAbsent(segment.after(), _ -> new ArrayList<>(1)).add(segment);
         lastHorizon = Math.max(lastHorizon, segment.horizon());
         lastStep = Math.max(lastStep, segment.lastStep());
@@ -134,12 +134,12 @@ final class Stage {
     /** Removes the superseded writes, and joins small segments. Afterwards the segments lead only to the last state. */
     private void compact() {
         Map<Long, Long> lastWrites = lastWritesOfRepeatedKeys();
-        List<Run> joined = JoinedSegments.of(
+        List<Segment> joined = JoinedSegments.of(
                 takeAll(),
                 lastHorizon,
                 lastStep,
                 (keyHash, timestamp) -> timestamp >= lastWrites.getOrDefault(keyHash, 0L));
-        for (Run segment : joined) {
+        for (Segment segment : joined) {
             compactedSize = compactedSize.plus(insert(segment));
         }
     }
@@ -169,7 +169,7 @@ final class Stage {
     }
 
     /** Returns the segments that begin at or before a timestamp, in the order of their beginnings. */
-    private Stream<Run> segmentsUpTo(long after) {
+    private Stream<Segment> segmentsUpTo(long after) {
         return segments.headMap(after, true).values().stream().flatMap(List::stream);
     }
 
@@ -178,12 +178,12 @@ final class Stage {
      *
      * @param merged see {@link #end}
      */
-    List<Run> takeWhole(LongUnaryOperator merged) {
+    List<Segment> takeWhole(LongUnaryOperator merged) {
         long end = end(merged);
         if (segmentsUpTo(merged.applyAsLong(0)).allMatch(first -> first.horizon() > end)) {
             return List.of();
         }
-        List<Run> near = segmentsUpTo(end).toList();
+        List<Segment> near = segmentsUpTo(end).toList();
         long upTo = wholeUpTo(near, merged);
         near.stream().filter(segment -> segment.upTo() <= upTo).forEach(this::remove);
         dropRangesUpTo(upTo);
@@ -193,11 +193,11 @@ final class Stage {
     /**
      * A segment that was read from a later state than is reached does not count. Without it, the rest may reach less.
      */
-    private static long wholeUpTo(List<Run> sorted, LongUnaryOperator merged) {
+    private static long wholeUpTo(List<Segment> sorted, LongUnaryOperator merged) {
         long whole = Long.MAX_VALUE;
         while (true) {
             long reached = merged.applyAsLong(0);
-            for (Run segment : sorted) {
+            for (Segment segment : sorted) {
                 if (segment.after() <= reached && segment.horizon() <= whole) {
                     reached = Math.max(reached, merged.applyAsLong(segment.upTo()));
                 }
@@ -218,8 +218,8 @@ final class Stage {
         }
     }
 
-    private void remove(Run segment) {
-        List<Run> alike = Objects.requireNonNull(segments.get(segment.after()));
+    private void remove(Segment segment) {
+        List<Segment> alike = Objects.requireNonNull(segments.get(segment.after()));
         alike.remove(segment);
         if (alike.isEmpty()) {
             segments.remove(segment.after());
@@ -233,8 +233,8 @@ final class Stage {
     }
 
     /** Removes and returns all segments, in the order of their beginnings. */
-    List<Run> takeAll() {
-        List<Run> all = segmentsUpTo(Long.MAX_VALUE).toList();
+    List<Segment> takeAll() {
+        List<Segment> all = segmentsUpTo(Long.MAX_VALUE).toList();
         segments.clear();
         ranges.clear();
         bytes = 0;

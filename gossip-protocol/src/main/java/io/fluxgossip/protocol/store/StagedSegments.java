@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -62,13 +62,13 @@ public final class StagedSegments {
     }
 
     /** Returns whether a segment may have to wait, or may end the wait of others. */
-    boolean concerns(Run segment) {
+    boolean concerns(Segment segment) {
         return byOrigin.containsKey(segment.origin())
                 || (segment.lastStep() > 0 && segment.lastStep() > mergedUpTo(segment.origin()));
     }
 
     /** Returns the segments that are to be merged now, and together; none if this one has to wait. */
-    List<Run> offer(Run segment) {
+    List<Segment> offer(Segment segment) {
         NodeId origin = segment.origin();
         long merged = mergedUpTo(origin);
         boolean isWhole = segment.after() <= merged && segment.horizon() == segment.upTo();
@@ -85,7 +85,7 @@ public final class StagedSegments {
         }
         keyIndex.heapAccount().addStaged(-stage.bytes());
         stage.add(segment);
-        List<Run> released = release(stage, segment);
+        List<Segment> released = release(stage, segment);
         keyIndex.heapAccount().addStaged(stage.bytes());
         if (!released.isEmpty()) {
             waiting.sinceMillis = clock.getAsLong();
@@ -96,11 +96,11 @@ public final class StagedSegments {
         return released;
     }
 
-    private List<Run> release(Stage stage, Run added) {
+    private List<Segment> release(Stage stage, Segment added) {
         LongUnaryOperator merged = mergedRanges(added.origin());
-        List<Run> whole = stage.end(merged) < added.horizon() ? List.of() : stage.takeWhole(merged);
+        List<Segment> whole = stage.end(merged) < added.horizon() ? List.of() : stage.takeWhole(merged);
         long reached =
-                merged.applyAsLong(whole.stream().mapToLong(Run::upTo).max().orElse(0));
+                merged.applyAsLong(whole.stream().mapToLong(Segment::upTo).max().orElse(0));
         boolean endsWait = reached >= stage.lastStep() || (whole.isEmpty() && !hasRoomFor(stage));
         return endsWait
                 ? Stream.concat(whole.stream(), stage.takeAll().stream()).toList()

@@ -7,7 +7,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,14 +96,14 @@ public final class StateReader implements PieceReader {
         if (passCount == 0) {
             beginPass();
         }
-        List<Run> segments = new ArrayList<>();
-        List<Run> beyondGaps = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
+        List<Segment> beyondGaps = new ArrayList<>();
         boolean isLast = continuePass(budget, segments) && readBeyondGaps(budget, beyondGaps);
         if (isLast && settings.continuesAfter.test(passCount)) {
             beginPass();
             isLast = continuePass(budget, segments);
         }
-        segments.sort(Comparator.comparing(Run::origin));
+        segments.sort(Comparator.comparing(Segment::origin));
         long leaseMillis = settings.toLeaseMillis.applyAsLong(nowMillis);
         return new State(
                 topic, new Delta(segments).toldAt(leaseMillis), new Delta(beyondGaps).toldAt(leaseMillis), isLast);
@@ -130,11 +130,11 @@ public final class StateReader implements PieceReader {
     }
 
     /** Adds the rest of the current pass, and returns whether all of it fits. */
-    private boolean continuePass(Budget budget, List<Run> segments) {
+    private boolean continuePass(Budget budget, List<Segment> segments) {
         while (!transfers.isEmpty()) {
             NodeId origin = transfers.firstKey();
             HistoryTransfer transfer = transfers.firstEntry().getValue();
-            Run segment = budget.isSpent() || positionIn(origin) >= transfer.end()
+            Segment segment = budget.isSpent() || positionIn(origin) >= transfer.end()
                     ? null
                     : transfer.read(positionIn(origin), budget);
             if (segment != null) {
@@ -151,7 +151,7 @@ public final class StateReader implements PieceReader {
     }
 
     /** Adds a segment for each unread range that is held after a gap, and returns whether all of them fit. */
-    private boolean readBeyondGaps(Budget budget, List<Run> beyondGaps) {
+    private boolean readBeyondGaps(Budget budget, List<Segment> beyondGaps) {
         while (!withGaps.isEmpty()) {
             if (!readBeyondGaps(withGaps.element(), budget, beyondGaps)) {
                 return false;
@@ -162,14 +162,14 @@ public final class StateReader implements PieceReader {
         return true;
     }
 
-    private boolean readBeyondGaps(History history, Budget budget, List<Run> beyondGaps) {
+    private boolean readBeyondGaps(History history, Budget budget, List<Segment> beyondGaps) {
         for (Map.Entry<Long, Long> range : history.ranges().heldOutOfOrder().entrySet()) {
             long after = Math.max(Math.max(beyondGapsReadUpTo, positionIn(history.origin())), range.getKey());
             long upTo = range.getValue();
             if (upTo <= after) {
                 continue;
             }
-            Run segment = budget.isSpent() ? null : history.readSegment(after, upTo, budget);
+            Segment segment = budget.isSpent() ? null : history.readSegment(after, upTo, budget);
             if (segment == null) {
                 return false;
             }

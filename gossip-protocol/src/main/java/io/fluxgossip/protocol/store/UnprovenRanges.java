@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class UnprovenRanges {
     private static final int MAX_PROVEN_BEYOND_GAPS = 64;
 
     private final Histories histories;
-    private final NavigableMap<NodeId, Run> byOrigin = new TreeMap<>();
+    private final NavigableMap<NodeId, Segment> byOrigin = new TreeMap<>();
 
     /** The result of {@link #all}; null after a change. */
     private @Nullable Delta cached = Delta.EMPTY;
@@ -57,21 +57,21 @@ public final class UnprovenRanges {
         origins.forEach(origin -> add(origin, 0, histories.knownUpTo(origin)));
     }
 
-    private static Run range(NodeId origin, long after, long upTo) {
-        return new Run(origin, after, upTo, List.of());
+    private static Segment range(NodeId origin, long after, long upTo) {
+        return new Segment(origin, after, upTo, List.of());
     }
 
-    private static Run span(Run one, Run other) {
+    private static Segment span(Segment one, Segment other) {
         return range(one.origin(), Math.min(one.after(), other.after()), Math.max(one.upTo(), other.upTo()));
     }
 
     boolean contains(Version version) {
-        Run range = byOrigin.get(version.origin());
+        Segment range = byOrigin.get(version.origin());
         return range != null && range.after() < version.timestamp() && version.timestamp() <= range.upTo();
     }
 
-    boolean overlaps(Run segment) {
-        Run range = byOrigin.get(segment.origin());
+    boolean overlaps(Segment segment) {
+        Segment range = byOrigin.get(segment.origin());
         return range != null && range.after() < segment.upTo() && segment.after() < range.upTo();
     }
 
@@ -89,7 +89,7 @@ public final class UnprovenRanges {
     /** Takes over the ranges of a journal. */
     void replaceAll(Delta ranges) {
         byOrigin.clear();
-        ranges.runs().forEach(range -> byOrigin.put(range.origin(), range));
+        ranges.segments().forEach(range -> byOrigin.put(range.origin(), range));
         cached = null;
     }
 
@@ -97,8 +97,8 @@ public final class UnprovenRanges {
      * Returns the parts of a peer's ranges that this node cannot prove either: its own, and what it has not received.
      */
     public Delta unprovenPartsOf(Delta asked) {
-        List<Run> parts = new ArrayList<>();
-        for (Run range : asked.runs()) {
+        List<Segment> parts = new ArrayList<>();
+        for (Segment range : asked.segments()) {
             long after = range.after();
             for (Map.Entry<Long, Long> proven : provenRangesOf(range.origin()).entrySet()) {
                 overlapOf(range, after, proven.getKey()).ifPresent(parts::add);
@@ -116,7 +116,7 @@ public final class UnprovenRanges {
         if (history == null) {
             return proven;
         }
-        Run unproven = byOrigin.get(origin);
+        Segment unproven = byOrigin.get(origin);
         Stream.concat(
                         Stream.of(Map.entry(0L, history.watermark())),
                         history.ranges().heldOutOfOrder().entrySet().stream().limit(MAX_PROVEN_BEYOND_GAPS))
@@ -132,14 +132,14 @@ public final class UnprovenRanges {
         return proven;
     }
 
-    private static Optional<Run> overlapOf(Run range, long after, long upTo) {
+    private static Optional<Segment> overlapOf(Segment range, long after, long upTo) {
         long start = Math.max(range.after(), after);
         long end = Math.min(range.upTo(), upTo);
         return start < end ? Optional.of(range(range.origin(), start, end)) : Optional.empty();
     }
 
     /** A gap of this node needs no proof. It becomes unproven when it is filled. */
-    private boolean isPartlyReceived(Run range) {
+    private boolean isPartlyReceived(Segment range) {
         History history = histories.forSending(range.origin());
         return history != null && history.ranges().overlaps(range.after(), range.upTo());
     }
@@ -151,15 +151,15 @@ public final class UnprovenRanges {
      * @param remaining the peer's {@link #unprovenPartsOf} the asked ranges
      */
     public void narrow(Delta asked, Delta remaining) {
-        NavigableMap<NodeId, Run> left = new TreeMap<>();
-        remaining.runs().stream()
+        NavigableMap<NodeId, Segment> left = new TreeMap<>();
+        remaining.segments().stream()
                 .filter(this::isPartlyReceived)
                 .forEach(range -> left.merge(range.origin(), range, UnprovenRanges::span));
-        for (Run range : asked.runs()) {
-            Run own = byOrigin.get(range.origin());
+        for (Segment range : asked.segments()) {
+            Segment own = byOrigin.get(range.origin());
             if (own != null && range.after() <= own.after() && own.upTo() <= range.upTo()) {
                 byOrigin.remove(own.origin());
-                Run unproven = left.get(own.origin());
+                Segment unproven = left.get(own.origin());
                 if (unproven != null) {
                     overlapOf(own, unproven.after(), unproven.upTo())
                             .ifPresent(part -> byOrigin.put(own.origin(), part));

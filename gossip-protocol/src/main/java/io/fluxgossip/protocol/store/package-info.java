@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@code KeyIndex} holds the last write to each key, and {@code Histories} the same writes by origin and
  *       timestamp.
- *   <li>{@code RunMerge} merges received segments into them.
+ *   <li>{@code SegmentMerge} merges received segments into them.
  *   <li>{@code DeltaBuilder}, {@code StateReader} and {@code JournalCursor} read the segments that a peer or a journal
  *       lacks.
  *   <li>{@code HeldWrites} and {@code ExpectedPeerState} answer the questions of acknowledgements and of the detection

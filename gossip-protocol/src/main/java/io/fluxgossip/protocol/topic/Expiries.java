@@ -152,12 +152,12 @@ final class Expiries {
 
     /** Expires or hides one value that is due, and returns the update; null if none is due. */
     private @Nullable Update endNext() {
-        if (!byExpiry.isEmpty() && byExpiry.first().isOverAt(context.leaseMillis())) {
+        if (!byExpiry.isEmpty() && byExpiry.first().isExpiredAt(context.leaseMillis())) {
             Entry value = byExpiry.first();
             if (!unconfirmed.contains(value)) {
                 return replica.expire(value);
             }
-            return value.isOwned() ? replica.drop(value) : replica.replace(value, value.orphaned(true));
+            return value.isOwned() ? replica.drop(value) : replica.replace(value, value.hidden(true));
         }
         if (unconfirmed.isEmpty()) {
             return hidden.isEmpty() ? null : replica.expire(hidden.first());

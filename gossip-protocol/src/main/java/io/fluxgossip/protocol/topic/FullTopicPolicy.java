@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Occupancy;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Capacity;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.List;
@@ -65,10 +65,10 @@ public final class FullTopicPolicy {
      * Drops hidden values if the values in received segments need their room. Called before any of the segments is
      * merged.
      */
-    public void makeRoomFor(List<Run> received) {
+    public void makeRoomFor(List<Segment> received) {
         if (replica.hiddenCount() > 0) {
             makeRoom(received.stream()
-                    .flatMap(run -> run.entries().stream())
+                    .flatMap(segment -> segment.entries().stream())
                     .filter(entry -> !entry.isTombstone() && !(entry.isOwned() && !peers.isPresent(entry.origin())))
                     .filter(entry -> entry.supersedes(replica.get(entry.key())) || entry.isOwned())
                     .map(entry -> replica.capacity().needOf(entry.key(), entry.payloadBytes()))

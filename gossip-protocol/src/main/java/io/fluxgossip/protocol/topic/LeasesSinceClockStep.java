@@ -59,7 +59,7 @@ final class LeasesSinceClockStep {
             Lease lease = timedLease(held);
             if (held != null && lease != null && lease.endMillis() == endMillis) {
                 long laterMillis = endMillis + Math.min(millis, Long.MAX_VALUE - endMillis);
-                Lease later = new Lease(lease.ttlMillis(), laterMillis, lease.owned(), lease.orphaned());
+                Lease later = new Lease(lease.ttlMillis(), laterMillis, lease.owned(), lease.hidden());
                 updates.add(replica.replace(held, held.withLease(later)));
             }
         });

@@ -22,7 +22,7 @@ import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
@@ -227,17 +227,17 @@ public final class OpenTopic {
      * Prepares a received segment with lifetimes or owners for merging. Hides its owned values if their owner is
      * absent. Refuses all its entries if it contains events although this node has opened the topic as state.
      */
-    public Run withLeasesChecked(Run run) {
-        if (!replica.holdsEvents() && run.entries().stream().anyMatch(EventKey::isEvent)) {
-            replica.reportOtherKind(run.origin());
-            if (peers.isPresent(run.origin())) {
-                publishers.add(run.origin().life());
+    public Segment withLeasesChecked(Segment segment) {
+        if (!replica.holdsEvents() && segment.entries().stream().anyMatch(EventKey::isEvent)) {
+            replica.reportOtherKind(segment.origin());
+            if (peers.isPresent(segment.origin())) {
+                publishers.add(segment.origin().life());
             }
-            context.add(new Effect.Refused("events of " + run.origin() + " in topic '" + name()
+            context.add(new Effect.Refused("events of " + segment.origin() + " in topic '" + name()
                     + "': that node has opened it with TopicSpec.events, and this one as state"));
-            return new Run(run.origin(), run.after(), run.upTo(), List.of());
+            return new Segment(segment.origin(), segment.after(), segment.upTo(), List.of());
         }
-        return isOriginAbsent(run.origin()) ? run.orphaned() : run;
+        return isOriginAbsent(segment.origin()) ? segment.hidden() : segment;
     }
 
     /** Whether a member has opened this topic of state as events, so that none of its entries can be held here. */

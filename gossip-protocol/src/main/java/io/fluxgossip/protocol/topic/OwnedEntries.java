@@ -257,11 +257,11 @@ final class OwnedEntries {
     private void reconcile(Entry entry, Owner owner, List<Update> updates) {
         NodeId ownerId = entry.origin().life();
         if (!owner.isPresent && peers.hasLeft(ownerId)) {
-            updates.add(replica.replace(entry, entry.orphaned(true).over()));
+            updates.add(replica.replace(entry, entry.hidden(true).expired()));
         } else if (mustExpire(ownerId, owner)) {
             updates.add(replica.drop(entry)); // Even a run that seems replaced may be up, if its clock was set back.
         } else if (entry.isShown() != owner.isPresent && !owner.isAwaited) {
-            updates.add(replica.replace(entry, entry.orphaned(!owner.isPresent)));
+            updates.add(replica.replace(entry, entry.hidden(!owner.isPresent)));
         }
     }
 }

@@ -123,7 +123,7 @@ final class UnconfirmedLifetimes {
         if (context.physicalClock().isConfirmed() && endMillis - context.leaseMillis() > lease.ttlMillis()) {
             endMillis = context.leaseMillis() + lease.ttlMillis();
         }
-        boolean isHidden = lease.owned() ? lease.orphaned() : endMillis <= context.leaseMillis();
+        boolean isHidden = lease.owned() ? lease.hidden() : endMillis <= context.leaseMillis();
         return replica.replace(
                 value, value.withLease(new Lease(lease.ttlMillis(), endMillis, lease.owned(), isHidden)));
     }

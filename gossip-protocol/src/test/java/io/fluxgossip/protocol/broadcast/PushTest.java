@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,7 +66,7 @@ class PushTest {
             while (!pushes.isEmpty()) {
                 Message.Push push = pushes.get(0);
                 push.delta()
-                        .runs()
+                        .segments()
                         .get(0)
                         .entries()
                         .forEach(entry -> assertThat(carried.add(entry)).isTrue());
@@ -104,16 +104,16 @@ class PushTest {
     void entriesBeyondAPeersGapDoNotAdvanceItsPushCursor() {
         TwoCores cores = new TwoCores();
         NodeId x = new NodeId("x", 1);
-        cores.coreB.receive(TwoCores.NOW, x, new Message.Push(TwoCores.TOPIC, Delta.of(run(x, 0, 2))));
-        cores.coreB.receive(TwoCores.NOW, x, new Message.Push(TwoCores.TOPIC, Delta.of(run(x, 2, 4))));
-        cores.receiveAtB(new Message.State(TwoCores.TOPIC, Delta.EMPTY, Delta.of(run(x, 3, 4)), true));
+        cores.coreB.receive(TwoCores.NOW, x, new Message.Push(TwoCores.TOPIC, Delta.of(segment(x, 0, 2))));
+        cores.coreB.receive(TwoCores.NOW, x, new Message.Push(TwoCores.TOPIC, Delta.of(segment(x, 2, 4))));
+        cores.receiveAtB(new Message.State(TwoCores.TOPIC, Delta.EMPTY, Delta.of(segment(x, 3, 4)), true));
         List<Message.Push> next = TwoCores.pushes(cores.coreB.ready(TwoCores.NOW, cores.a));
         assertThat(next).hasSize(1);
-        assertThat(next.get(0).delta().runs().get(0).after()).isEqualTo(2);
+        assertThat(next.get(0).delta().segments().get(0).after()).isEqualTo(2);
     }
 
-    private static Run run(NodeId origin, long after, long upTo) {
+    private static Segment segment(NodeId origin, long after, long upTo) {
         Entry entry = new Entry(Bytes.utf8("k" + upTo), Bytes.EMPTY, new Version(upTo, origin));
-        return new Run(origin, after, upTo, List.of(entry));
+        return new Segment(origin, after, upTo, List.of(entry));
     }
 }

@@ -27,7 +27,8 @@ class PeerStateTest {
     private static final String TOPIC = TwoCores.TOPIC;
 
     private final TwoCores cores = new TwoCores();
-    private final long written = cores.writeAtA("k", "v").delta().runs().get(0).upTo();
+    private final long written =
+            cores.writeAtA("k", "v").delta().segments().get(0).upTo();
     private final DigestRequest request =
             new DigestRequest.Compare(TOPIC, cores.coreA.replica(TOPIC).fingerprint(), true, AgreementView.NONE);
 

@@ -33,7 +33,7 @@ class ReceiptResponderTest {
     }
 
     private static long end(Message.Push push) {
-        return push.delta().runs().get(0).upTo();
+        return push.delta().segments().get(0).upTo();
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,24 +25,24 @@ class EventReplicaTest {
 
     private final Replica replica = Replica.ofEvents(TopicConfig.of("events"), new NodeId("self", 1));
 
-    private static Run event(long number) {
+    private static Segment event(long number) {
         return event(number, SENDER, number - 1);
     }
 
     /** Returns a segment of a history that begins after a timestamp, and has one event of the sender. */
-    private static Run event(long number, NodeId history, long after) {
+    private static Segment event(long number, NodeId history, long after) {
         Bytes key = EventKey.of(EventKey.prefixOf(SENDER), number);
         Entry event = new Entry(key, Bytes.utf8("event"), new Version(number, history), 1_000);
-        return new Run(history, after, number, List.of(event));
+        return new Segment(history, after, number, List.of(event));
     }
 
     private Senders senders() {
         return new Senders(new CoreContext(NodeConfig.of(replica.writer()), new SplittableRandom(1)), replica);
     }
 
-    private Entry applied(Run run) {
-        replica.apply(run, LATEST, new ArrayList<>());
-        return run.entries().get(0);
+    private Entry applied(Segment segment) {
+        replica.apply(segment, LATEST, new ArrayList<>());
+        return segment.entries().get(0);
     }
 
     @Test

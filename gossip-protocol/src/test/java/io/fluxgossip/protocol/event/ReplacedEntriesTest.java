@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.Arrays;
 import java.util.List;
@@ -59,10 +59,10 @@ class ReplacedEntriesTest {
     }
 
     private List<Effect> receive(Entry... entries) {
-        List<Run> runs = Arrays.stream(entries)
-                .map(entry -> new Run(PEER, entry.timestamp() - 1, entry.timestamp(), List.of(entry)))
+        List<Segment> segments = Arrays.stream(entries)
+                .map(entry -> new Segment(PEER, entry.timestamp() - 1, entry.timestamp(), List.of(entry)))
                 .toList();
-        return core.receive(NOW, PEER, new Message.Push(TOPIC.name(), new Delta(runs)));
+        return core.receive(NOW, PEER, new Message.Push(TOPIC.name(), new Delta(segments)));
     }
 
     @Test
@@ -79,13 +79,13 @@ class ReplacedEntriesTest {
 
     @Test
     void anEventStaysIfItReplacesAnOlderTombstoneOfTheSameMessage() {
-        receive(event(2), event(1).over(), event(1));
+        receive(event(2), event(1).expired(), event(1));
         assertThat(replica.liveEntries()).extracting(Entry::key).containsExactlyInAnyOrder(key(1), key(2));
     }
 
     @Test
     void theNextEventIsStoredAfterAValueHasReplacedTheLastTombstone() {
-        receive(event(1).over());
+        receive(event(1).expired());
         receive(noEvent(1));
         receive(event(2));
         assertThat(replica.liveEntries()).extracting(Entry::key).containsExactly(key(2));

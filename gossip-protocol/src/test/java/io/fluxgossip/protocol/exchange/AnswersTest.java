@@ -21,7 +21,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
 import java.util.List;
@@ -43,8 +43,8 @@ class AnswersTest {
         List<Entry> entries = Stream.of(keys)
                 .map(key -> new Entry(Bytes.utf8(key), Bytes.EMPTY, new Version(upTo, origin)))
                 .toList();
-        Run run = new Run(origin, after, upTo, entries);
-        core.receive(TwoCores.NOW, X, new Message.Push(TwoCores.TOPIC, Delta.of(run)));
+        Segment segment = new Segment(origin, after, upTo, entries);
+        core.receive(TwoCores.NOW, X, new Message.Push(TwoCores.TOPIC, Delta.of(segment)));
     }
 
     private void bothHold(NodeId origin, long upTo, String key) {

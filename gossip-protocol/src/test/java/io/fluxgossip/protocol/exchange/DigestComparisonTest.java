@@ -19,7 +19,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.SketchKey;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ class DigestComparisonTest {
                 .mapToObj(i -> new Entry(Bytes.utf8(origin + " " + i), Bytes.EMPTY, new Version(i, origin)))
                 .toList();
         cores.coreB.receive(
-                TwoCores.NOW, X, new Message.Push(TwoCores.TOPIC, Delta.of(new Run(origin, 0, count, entries))));
+                TwoCores.NOW, X, new Message.Push(TwoCores.TOPIC, Delta.of(new Segment(origin, 0, count, entries))));
     }
 
     private List<Effect> receiveDigest(Digest digest) {

@@ -31,7 +31,7 @@ class GapTest {
     }
 
     private static long end(Message.Push push) {
-        return push.delta().runs().get(0).upTo();
+        return push.delta().segments().get(0).upTo();
     }
 
     @Test

@@ -18,7 +18,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ class MissingWritesTest {
         // A first answer shows how long answers take.
         unhelpful.clear();
         offer(A, "u", A, 1);
-        answer(A, new DigestResponse.Lacking("u", Delta.of(TwoCores.run(A, 0, 1, "k")), false, Digest.EMPTY));
+        answer(A, new DigestResponse.Lacking("u", Delta.of(TwoCores.segment(A, 0, 1, "k")), false, Digest.EMPTY));
         asked.clear();
     }
 
@@ -119,12 +119,12 @@ class MissingWritesTest {
         receive(peer, new Message.Answer(List.of(responses)));
     }
 
-    private static DigestResponse entries(Run run, boolean hasMore) {
-        return new DigestResponse.Lacking(TOPIC, Delta.of(run), hasMore, Digest.EMPTY);
+    private static DigestResponse entries(Segment segment, boolean hasMore) {
+        return new DigestResponse.Lacking(TOPIC, Delta.of(segment), hasMore, Digest.EMPTY);
     }
 
-    private static Run run(long after, long upTo) {
-        return TwoCores.run(X, after, upTo, "k" + upTo);
+    private static Segment segment(long after, long upTo) {
+        return TwoCores.segment(X, after, upTo, "k" + upTo);
     }
 
     /** The peer shows that it holds a history and has no push of it left. */
@@ -160,7 +160,7 @@ class MissingWritesTest {
     void announcedWriteThatArrivesInTimeIsNotRequested() {
         announce(A, 9);
         advance(PUSH_MILLIS - 1);
-        receive(B, TwoCores.push(TOPIC, run(0, 9)));
+        receive(B, TwoCores.push(TOPIC, segment(0, 9)));
 
         assertEndsAfter();
     }
@@ -170,7 +170,7 @@ class MissingWritesTest {
         announce(A, 9);
         announce(B, 9);
         advance(PUSH_MILLIS);
-        answer(A, entries(run(0, 9), false));
+        answer(A, entries(segment(0, 9), false));
 
         assertEndsAfter(graft(PUSH_MILLIS, A));
     }
@@ -179,10 +179,10 @@ class MissingWritesTest {
     void historyThatOnlyTrailsItsAnnouncementsIsNeverRequested() {
         for (long upTo = 1; upTo <= 50; upTo++) {
             announce(A, upTo + 1);
-            receive(B, TwoCores.push(TOPIC, run(upTo - 1, upTo)));
+            receive(B, TwoCores.push(TOPIC, segment(upTo - 1, upTo)));
             advance(PUSH_MILLIS / 4);
         }
-        receive(B, TwoCores.push(TOPIC, run(50, 51)));
+        receive(B, TwoCores.push(TOPIC, segment(50, 51)));
 
         assertEndsAfter();
     }
@@ -198,7 +198,7 @@ class MissingWritesTest {
     @Test
     void writeBehindThePushesOfABusyLineIsQueriedAndRequestedWhenThoseHaveEnded() {
         perform(core.receiving(now, A));
-        receive(A, TwoCores.push(TOPIC, run(0, 3)));
+        receive(A, TwoCores.push(TOPIC, segment(0, 3)));
         offer(B, 9);
         for (int part = 0; part < 10; part++) {
             advance(USUAL_MILLIS);
@@ -217,9 +217,9 @@ class MissingWritesTest {
 
     @Test
     void gapIsRequestedAtOnceFromTheLocalWatermark() {
-        receive(A, TwoCores.push(TOPIC, run(0, 3)));
-        receive(A, TwoCores.push(TOPIC, run(8, 9)));
-        answer(A, entries(run(3, 8), false));
+        receive(A, TwoCores.push(TOPIC, segment(0, 3)));
+        receive(A, TwoCores.push(TOPIC, segment(8, 9)));
+        answer(A, entries(segment(3, 8), false));
 
         assertEndsAfter(fragment(0, A, 3));
     }
@@ -243,7 +243,7 @@ class MissingWritesTest {
     void gapThatIsFilledWhileItWaitsForABusyPeerIsNotRequested() {
         offer(A, "u", Y, 1);
         offer(A, 9);
-        receive(B, TwoCores.push(TOPIC, run(0, 9)));
+        receive(B, TwoCores.push(TOPIC, segment(0, 9)));
         answer(A);
 
         assertThat(asked).hasSize(1);
@@ -256,7 +256,7 @@ class MissingWritesTest {
         offer(A, 9);
         offer(A, 9);
         offer(B, 12);
-        answer(A, entries(run(0, 12), false));
+        answer(A, entries(segment(0, 12), false));
 
         assertEndsAfter(fragment(0, A, 0));
     }
@@ -265,7 +265,7 @@ class MissingWritesTest {
     void gapThatHasGrownDuringARequestIsRequestedAfterTheAnswer() {
         offer(A, 9);
         offer(A, 12);
-        answer(A, entries(run(0, 9), false));
+        answer(A, entries(segment(0, 9), false));
 
         assertThat(asked).containsExactly(fragment(0, A, 0), fragment(0, A, 9));
     }
@@ -274,7 +274,7 @@ class MissingWritesTest {
     void holderWhoseWritesHaveAllArrivedIsNotAskedForThoseOfAnother() {
         offer(A, 5);
         offer(B, 9);
-        answer(A, entries(run(0, 5), false));
+        answer(A, entries(segment(0, 5), false));
 
         assertThat(asked).containsExactly(fragment(0, A, 0), fragment(0, B, 5));
     }
@@ -295,7 +295,7 @@ class MissingWritesTest {
 
         assertThat(asked).hasSize(2);
         NodeId standIn = asked.get(1).peer;
-        answer(standIn, entries(run(0, 9), false));
+        answer(standIn, entries(segment(0, 9), false));
         assertThat(standIn).isNotEqualTo(A);
         assertEndsAfter(fragment(0, A, 0), fragment(USUAL_MILLIS, standIn, 0));
     }
@@ -376,10 +376,10 @@ class MissingWritesTest {
     void gapWaitsForAStreamThatAdvancesAndIsRequestedWhenThatStalls() {
         offer(A, 9);
         offer(B, 9);
-        answer(A, entries(run(0, 1), /* hasMore= */ true));
+        answer(A, entries(segment(0, 1), /* hasMore= */ true));
         for (long upTo = 2; upTo <= 6; upTo++) {
             advance(USUAL_MILLIS - 1);
-            receive(A, new Message.State(TOPIC, Delta.of(run(upTo - 1, upTo)), Delta.EMPTY, /* last= */ false));
+            receive(A, new Message.State(TOPIC, Delta.of(segment(upTo - 1, upTo)), Delta.EMPTY, /* last= */ false));
         }
         assertThat(asked).hasSize(1);
 

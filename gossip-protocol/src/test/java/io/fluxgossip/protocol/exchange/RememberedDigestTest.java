@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ class RememberedDigestTest {
     }
 
     private static void hold(Replica replica, NodeId origin, long after, long upTo) {
-        replica.apply(new Run(origin, after, upTo, List.of()), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(new Segment(origin, after, upTo, List.of()), Long.MAX_VALUE, new ArrayList<>());
     }
 
     @Test

@@ -21,7 +21,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.StateSum;
 import java.time.Duration;
@@ -108,8 +108,8 @@ class RepairsTest {
 
     /** Makes the core receive a segment of the departed origin. */
     private static void receive(GossipCore core, long after, long upTo, Entry... entries) {
-        Run run = new Run(GONE, after, upTo, List.of(entries));
-        core.receive(TwoCores.NOW, GONE, new Message.Push(TwoCores.TOPIC, Delta.of(run)));
+        Segment segment = new Segment(GONE, after, upTo, List.of(entries));
+        core.receive(TwoCores.NOW, GONE, new Message.Push(TwoCores.TOPIC, Delta.of(segment)));
     }
 
     private static Entry[] values(int count) {
@@ -182,8 +182,8 @@ class RepairsTest {
     void undeletedEntryOlderThanPurgedDeletesIsKept() {
         NodeId zone = new NodeId("zone", 1);
         Entry n = new Entry(Bytes.utf8("n"), Bytes.EMPTY, new Version(3, zone));
-        Message.Push withN = new Message.Push(TwoCores.TOPIC, Delta.of(new Run(zone, 0, 3, List.of(n))));
-        Message.Push withoutN = new Message.Push(TwoCores.TOPIC, Delta.of(new Run(zone, 0, 3, List.of())));
+        Message.Push withN = new Message.Push(TwoCores.TOPIC, Delta.of(new Segment(zone, 0, 3, List.of(n))));
+        Message.Push withoutN = new Message.Push(TwoCores.TOPIC, Delta.of(new Segment(zone, 0, 3, List.of())));
         link.cores.coreA.receive(TwoCores.NOW, GONE, withoutN);
         link.cores.coreB.receive(TwoCores.NOW, GONE, withN);
         receive(link.cores.coreA, 0, 9);

@@ -19,7 +19,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ class ResponsesTest {
 
     private static Delta delta(NodeId origin, long after, long upTo, String key) {
         Entry entry = new Entry(Bytes.utf8(key), Bytes.utf8(key), new Version(upTo, origin));
-        return Delta.of(new Run(origin, after, upTo, List.of(entry)));
+        return Delta.of(new Segment(origin, after, upTo, List.of(entry)));
     }
 
     private List<Effect> receive(DigestResponse... responses) {

@@ -42,7 +42,7 @@ class SketchExchangeTest {
         pair.coreA.write(pair.now, "s", Bytes.utf8("k"), Bytes.utf8("v"));
         pair.deliverAll(pair.coreA.leave(pair.now));
         pair.coreB.receive(pair.now, pair.c, TwoCores.writtenByMany("s", "onB", 20));
-        Message.Push late = TwoCores.push("t", TwoCores.run(x, 0, 5, "x"));
+        Message.Push late = TwoCores.push("t", TwoCores.segment(x, 0, 5, "x"));
         pair.coreB.receive(pair.now, pair.c, late);
         pair.now += TwoCores.SECOND;
         Message.Exchange question = new Message.Exchange(List.of(

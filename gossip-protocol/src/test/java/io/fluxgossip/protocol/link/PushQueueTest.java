@@ -14,7 +14,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,16 +53,16 @@ class PushQueueTest {
     }
 
     private static void hold(Replica replica, long after, Entry entry) {
-        Run run = new Run(entry.origin(), after, entry.timestamp(), List.of(entry));
-        replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+        Segment segment = new Segment(entry.origin(), after, entry.timestamp(), List.of(entry));
+        replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     private static Entry entry(String key, NodeId origin, long timestamp) {
         return new Entry(Bytes.utf8(key), Bytes.EMPTY, new Version(timestamp, origin));
     }
 
-    private static Run run(NodeId origin, long after, long upTo, long... timestamps) {
-        return new Run(
+    private static Segment segment(NodeId origin, long after, long upTo, long... timestamps) {
+        return new Segment(
                 origin,
                 after,
                 upTo,
@@ -83,7 +83,7 @@ class PushQueueTest {
     void burstBecomesOneSegmentFromCursorToWatermark() {
         queue.extend("t", A, 2, 1);
         queue.extend("t", A, 3, 1);
-        assertThat(take(replica(A, 1, 2, 3, 4))).isEqualTo(Delta.of(run(A, 2, 4, 3, 4)));
+        assertThat(take(replica(A, 1, 2, 3, 4))).isEqualTo(Delta.of(segment(A, 2, 4, 3, 4)));
         assertThat(queue.isEmpty()).isTrue();
     }
 
@@ -95,7 +95,7 @@ class PushQueueTest {
         queue.extend("t", A, 0, 3);
         CoreContext context = context();
         assertThat(queue.takeDelta("t", replica, new Budget(NO_LIMIT), context))
-                .isEqualTo(Delta.of(new Run(A, 0, 3, List.of(entry("key-1", A, 3)))));
+                .isEqualTo(Delta.of(new Segment(A, 0, 3, List.of(entry("key-1", A, 3)))));
         assertThat(context.counters().get(Counter.CONFLATED_FOR_PEERS)).isEqualTo(2);
     }
 
@@ -103,7 +103,7 @@ class PushQueueTest {
     void entriesFromThePeerAreNotSentBack() {
         queue.extend("t", A, 0, 2);
         queue.raise("t", A, 1, 2);
-        assertThat(take(replica(A, 1, 2))).isEqualTo(Delta.of(run(A, 1, 2, 2)));
+        assertThat(take(replica(A, 1, 2))).isEqualTo(Delta.of(segment(A, 1, 2, 2)));
         queue.extend("t", A, 0, 2);
         queue.raise("t", A, 2, 2);
         assertThat(queue.isEmpty()).isTrue();
@@ -114,7 +114,7 @@ class PushQueueTest {
     void oldEntryFromThePeerDoesNotLowerItsCursor() {
         queue.extend("t", A, 2, 1);
         queue.raise("t", A, 1, 3);
-        assertThat(take(replica(A, 1, 2, 3))).isEqualTo(Delta.of(run(A, 2, 3, 3)));
+        assertThat(take(replica(A, 1, 2, 3))).isEqualTo(Delta.of(segment(A, 2, 3, 3)));
     }
 
     @Test
@@ -122,7 +122,7 @@ class PushQueueTest {
         queue.extend("t", A, 2, 1);
         queue.lower("t", A, 1);
         queue.lower("t", A, 2);
-        assertThat(take(replica(A, 1, 2, 3))).isEqualTo(Delta.of(run(A, 1, 3, 2, 3)));
+        assertThat(take(replica(A, 1, 2, 3))).isEqualTo(Delta.of(segment(A, 1, 3, 2, 3)));
     }
 
     @Test
@@ -139,7 +139,7 @@ class PushQueueTest {
         hold(replica, 0, entry("key-2", B, 2));
         queue.extend("t", B, 0, 1);
         queue.extend("t", A, 0, 1);
-        assertThat(take(replica)).isEqualTo(Delta.of(run(A, 0, 1, 1), run(B, 0, 2, 2)));
+        assertThat(take(replica)).isEqualTo(Delta.of(segment(A, 0, 1, 1), segment(B, 0, 2, 2)));
     }
 
     @Test
@@ -149,10 +149,10 @@ class PushQueueTest {
         queue.release("t");
         queue.release("u");
         assertThat(queue.pollReleased()).isEqualTo("t");
-        assertThat(takeOne(replica)).isEqualTo(Delta.of(run(A, 0, 1, 1).withHorizon(2)));
+        assertThat(takeOne(replica)).isEqualTo(Delta.of(segment(A, 0, 1, 1).withHorizon(2)));
         assertThat(queue.pollReleased()).isEqualTo("u");
         assertThat(queue.pollReleased()).isEqualTo("t");
-        assertThat(takeOne(replica)).isEqualTo(Delta.of(run(A, 1, 2, 2)));
+        assertThat(takeOne(replica)).isEqualTo(Delta.of(segment(A, 1, 2, 2)));
         assertThat(queue.pollReleased()).isNull();
     }
 

@@ -99,7 +99,7 @@ class MergedTopicTest {
             topic.collectCleanupWrites(nowMillis, 0).forEach(write -> written.add(write(write)));
             topic.takeCellsToExpire().stream()
                     .filter(over -> over.equals(held.get(over.key())))
-                    .forEach(over -> changed(over.over(), over));
+                    .forEach(over -> changed(over.expired(), over));
         }
 
         /** Advances time, and returns the maintenance writes that the node makes. */
@@ -309,7 +309,7 @@ class MergedTopicTest {
         Entry five = a.write(a.topic.add(KEY, 5));
         b.receive(five);
 
-        b.changed(five.over(), five);
+        b.changed(five.expired(), five);
         assertThat(b.sum()).isEqualTo(5);
 
         Node c = new Node("c", MergeKind.COUNTER);
@@ -323,7 +323,7 @@ class MergedTopicTest {
         Node b = new Node("b", MergeKind.COUNTER);
         Entry hundred = a.write(a.topic.add(KEY, 100));
 
-        a.changed(hundred.over(), hundred);
+        a.changed(hundred.expired(), hundred);
         b.receive(a.write(a.topic.add(KEY, 1)));
 
         assertThat(b.sum()).isEqualTo(101);
@@ -340,7 +340,7 @@ class MergedTopicTest {
         addAndDepart("new", 1, a);
         stale.receive(all(a.after(Duration.ofDays(31))));
 
-        stale.changed(old.over(), old);
+        stale.changed(old.expired(), old);
         stale.after(Duration.ofMinutes(1));
         stale.topic.releaseEndedCells();
 

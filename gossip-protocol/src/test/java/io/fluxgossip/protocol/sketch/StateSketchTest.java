@@ -13,7 +13,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.CodedSymbol;
 import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storm.SampleSize;
@@ -43,7 +43,7 @@ class StateSketchTest {
 
     private static void receive(Replica replica, NodeId origin, long timestamp, int key, @Nullable Bytes value) {
         Entry entry = new Entry(Bytes.utf8("k" + key), value, new Version(timestamp, origin));
-        replica.apply(new Run(origin, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(new Segment(origin, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
     }
 
     /** Writes, deletes, makes dormant or purges. Timestamps are random, so a write may precede the held ones. */
@@ -103,7 +103,7 @@ class StateSketchTest {
                 .filter(holds)
                 .mapToObj(key -> new Entry(Bytes.utf8("k" + key), VALUE, new Version(key, origin)))
                 .toList();
-        replica.apply(new Run(origin, 0, keys, entries), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(new Segment(origin, 0, keys, entries), Long.MAX_VALUE, new ArrayList<>());
         return replica;
     }
 

@@ -11,7 +11,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.storm.SampleSize;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ class BudgetTest {
             NodeId origin = new NodeId("origin-" + i % origins, 1);
             String value = "v".repeat(i % 17 == 0 ? 400 : i % 23);
             Entry entry = new Entry(Bytes.utf8("key-" + i), Bytes.utf8(value), new Version(i, origin));
-            replica.apply(new Run(origin, Math.max(0, i - origins), i, List.of(entry)), LATEST, new ArrayList<>());
+            replica.apply(new Segment(origin, Math.max(0, i - origins), i, List.of(entry)), LATEST, new ArrayList<>());
         }
         return replica;
     }
@@ -49,14 +49,14 @@ class BudgetTest {
     }
 
     private static void apply(Delta delta, Replica to) {
-        delta.runs().forEach(run -> to.apply(run, LATEST, new ArrayList<>()));
+        delta.segments().forEach(segment -> to.apply(segment, LATEST, new ArrayList<>()));
     }
 
     private static int size(Delta delta) {
         int size = 0;
-        for (Run run : delta.runs()) {
-            size += WireSize.runHeader(run.origin());
-            size += run.entries().stream().mapToInt(WireSize::entry).sum();
+        for (Segment segment : delta.segments()) {
+            size += WireSize.segmentHeader(segment.origin());
+            size += segment.entries().stream().mapToInt(WireSize::entry).sum();
         }
         return size;
     }
@@ -86,19 +86,19 @@ class BudgetTest {
     }
 
     private static void assertIsPrefix(Delta part, Delta complete) {
-        int last = part.runs().size() - 1;
+        int last = part.segments().size() - 1;
         for (int i = 0; i <= last; i++) {
-            Run run = part.runs().get(i);
-            Run whole = complete.runs().get(i);
-            Run prefix = i < last
+            Segment segment = part.segments().get(i);
+            Segment whole = complete.segments().get(i);
+            Segment prefix = i < last
                     ? whole
-                    : new Run(
+                    : new Segment(
                                     whole.origin(),
                                     whole.after(),
-                                    run.upTo(),
-                                    whole.entries().subList(0, run.entries().size()))
+                                    segment.upTo(),
+                                    whole.entries().subList(0, segment.entries().size()))
                             .withHorizon(whole.horizon());
-            assertThat(run).isEqualTo(run.upTo() == whole.upTo() ? whole : prefix);
+            assertThat(segment).isEqualTo(segment.upTo() == whole.upTo() ? whole : prefix);
         }
     }
 

@@ -12,7 +12,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Occupancy;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Capacity.Limit;
 import io.fluxgossip.protocol.store.Capacity.Need;
 import java.util.ArrayList;
@@ -44,7 +44,9 @@ class CapacityTest {
             Entry entry = new Entry(
                     Bytes.utf8(keys.substring(i, i + 1)), value(payloadBytes), new Version(timestamp, PEER), 0);
             applied += replica.apply(
-                            new Run(PEER, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>())
+                            new Segment(PEER, timestamp - 1, timestamp, List.of(entry)),
+                            Long.MAX_VALUE,
+                            new ArrayList<>())
                     .applied();
         }
         return applied;

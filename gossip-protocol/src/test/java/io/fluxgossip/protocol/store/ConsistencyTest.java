@@ -57,7 +57,7 @@ class ConsistencyTest {
 
     @Test
     void entryThatHasExpiredInOneIndexOnlyIsFound() {
-        history().replace(value.over());
+        history().replace(value.expired());
         assertFinds("entry in the table");
     }
 
@@ -81,8 +81,8 @@ class ConsistencyTest {
 
     @Test
     void tombstoneThatWasNotCountedIsFound() {
-        history().replace(value.over());
-        index.entries().put(value.over());
+        history().replace(value.expired());
+        index.entries().put(value.expired());
         assertFinds("count of tombstones");
     }
 

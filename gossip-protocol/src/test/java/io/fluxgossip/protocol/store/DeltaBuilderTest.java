@@ -10,7 +10,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.DeltaBuilder.Excerpt;
 import io.fluxgossip.protocol.table.VersionFilter;
@@ -48,8 +48,8 @@ class DeltaBuilderTest {
         return new Entry(Bytes.utf8(origin + "-" + timestamp), Bytes.EMPTY, new Version(timestamp, origin));
     }
 
-    private static Run run(NodeId origin, long after, long upTo, long... timestamps) {
-        return new Run(
+    private static Segment segment(NodeId origin, long after, long upTo, long... timestamps) {
+        return new Segment(
                 origin,
                 after,
                 upTo,
@@ -66,8 +66,8 @@ class DeltaBuilderTest {
         return new Budget(Integer.MAX_VALUE);
     }
 
-    private static Excerpt all(Run... runs) {
-        return new Excerpt(Delta.of(runs), false);
+    private static Excerpt all(Segment... segments) {
+        return new Excerpt(Delta.of(segments), false);
     }
 
     @Test
@@ -81,14 +81,14 @@ class DeltaBuilderTest {
     void deltaContainsOnlyRequestedOriginsInOrder() {
         DeltaBuilder deltaBuilder = of(history(C, 5), history(B, 2), history(A, 1, 3));
         assertThat(deltaBuilder.writesAfter(digest(Map.of(C, 0L, A, 1L)), noLimit()))
-                .isEqualTo(all(run(A, 1, 3, 3), run(C, 0, 5, 5)));
+                .isEqualTo(all(segment(A, 1, 3, 3), segment(C, 0, 5, 5)));
     }
 
     @Test
     void unknownOriginIsSkipped() {
         DeltaBuilder deltaBuilder = of(history(B, 2));
         assertThat(deltaBuilder.writesAfter(digest(Map.of(A, 0L, B, 0L)), noLimit()))
-                .isEqualTo(all(run(B, 0, 2, 2)));
+                .isEqualTo(all(segment(B, 0, 2, 2)));
     }
 
     @Test
@@ -96,7 +96,7 @@ class DeltaBuilderTest {
         History history = history(A, 1, 2);
         history.add(entry(A, 7));
         history.ranges().cover(6, 7);
-        assertThat(of(history).writesAfter(Digest.of(A, 0), noLimit())).isEqualTo(all(run(A, 0, 2, 1, 2)));
+        assertThat(of(history).writesAfter(Digest.of(A, 0), noLimit())).isEqualTo(all(segment(A, 0, 2, 1, 2)));
     }
 
     /** A segment contains all writes of its range, including deletes whose keys are no longer stored. */
@@ -106,14 +106,16 @@ class DeltaBuilderTest {
         List.of(1L, 3L, 5L, 7L).forEach(timestamp -> history.addDormant(timestamp, timestamp));
         for (int upTo = 0; upTo <= 7; upTo++) {
             long last = upTo;
-            Run run = Objects.requireNonNull(history.readSegment(0, upTo, noLimit()));
-            assertThat(run.entries()).extracting(Entry::timestamp).isEqualTo(upTo(last, 2, 4, 6));
-            assertThat(run.deleted()).extracting(DormantTombstone::timestamp).isEqualTo(upTo(last, 1, 3, 5, 7));
+            Segment segment = Objects.requireNonNull(history.readSegment(0, upTo, noLimit()));
+            assertThat(segment.entries()).extracting(Entry::timestamp).isEqualTo(upTo(last, 2, 4, 6));
+            assertThat(segment.deleted())
+                    .extracting(DormantTombstone::timestamp)
+                    .isEqualTo(upTo(last, 1, 3, 5, 7));
         }
-        int bytes = WireSize.runHeader(A) + WireSize.DORMANT_TOMBSTONE + WireSize.entry(entry(A, 2));
+        int bytes = WireSize.segmentHeader(A) + WireSize.DORMANT_TOMBSTONE + WireSize.entry(entry(A, 2));
         assertThat(history.readSegment(0, 7, new Budget(bytes)))
-                .isEqualTo(
-                        new Run(A, 0, 2, List.of(entry(A, 2)), List.of(new DormantTombstone(1, 1)), 0).withHorizon(6));
+                .isEqualTo(new Segment(A, 0, 2, List.of(entry(A, 2)), List.of(new DormantTombstone(1, 1)), 0)
+                        .withHorizon(6));
     }
 
     private static List<Long> upTo(long last, long... timestamps) {
@@ -129,13 +131,13 @@ class DeltaBuilderTest {
         overwritten.remove(entry(B, 3));
         DeltaBuilder deltaBuilder = of(history(A, 1, 2), overwritten);
         assertThat(deltaBuilder.writesAfter(digest(Map.of(A, 0L, B, 0L)), new Budget(1)))
-                .isEqualTo(new Excerpt(Delta.of(run(A, 0, 1, 1).withHorizon(2)), true));
+                .isEqualTo(new Excerpt(Delta.of(segment(A, 0, 1, 1).withHorizon(2)), true));
     }
 
     @Test
     void exactlySufficientBudgetLeavesNoRemainder() {
         DeltaBuilder deltaBuilder = of(history(A, 1, 2));
-        int bytes = WireSize.runHeader(A) + WireSize.entry(entry(A, 1)) + WireSize.entry(entry(A, 2));
+        int bytes = WireSize.segmentHeader(A) + WireSize.entry(entry(A, 1)) + WireSize.entry(entry(A, 2));
         assertThat(deltaBuilder.writesAfter(Digest.of(A, 0), new Budget(bytes)).hasMore())
                 .isFalse();
         assertThat(deltaBuilder
@@ -159,7 +161,7 @@ class DeltaBuilderTest {
         DeltaBuilder here = of(history(A, 1, 2), history(B, 2, 3));
         DeltaBuilder there = of(history(A, 1), history(B, 2));
         assertThat(here.writesMissingFrom(there.buildFilter(1_000, 1), noLimit()))
-                .isEqualTo(all(run(A, 1, 2, 2), run(B, 2, 3, 3)));
+                .isEqualTo(all(segment(A, 1, 2, 2), segment(B, 2, 3, 3)));
         assertThat(there.writesMissingFrom(here.buildFilter(1_000, 1), noLimit()))
                 .isEqualTo(all());
     }
@@ -169,6 +171,6 @@ class DeltaBuilderTest {
         DeltaBuilder here = of(history(A, 1, 2), history(B, 3));
         VersionFilter there = of(history(B, 3)).buildFilter(1_000, 1);
         assertThat(here.writesMissingFrom(there, new Budget(1)))
-                .isEqualTo(new Excerpt(Delta.of(run(A, 0, 1, 1).withHorizon(2)), true));
+                .isEqualTo(new Excerpt(Delta.of(segment(A, 0, 1, 1).withHorizon(2)), true));
     }
 }

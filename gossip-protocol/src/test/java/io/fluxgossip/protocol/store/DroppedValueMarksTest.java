@@ -14,7 +14,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.HashedWrite;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,12 +39,12 @@ class DroppedValueMarksTest {
         return new Entry(Bytes.utf8(key), Bytes.utf8("v"), timestamp, OWNER, Lease.of(0, true), Entry.NONE_SEEN);
     }
 
-    private static MergeResult receive(Replica receiver, Run segment) {
+    private static MergeResult receive(Replica receiver, Segment segment) {
         return receiver.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
-    private static Run both() {
-        return new Run(OWNER, 0, 4, List.of(FIRST, SECOND));
+    private static Segment both() {
+        return new Segment(OWNER, 0, 4, List.of(FIRST, SECOND));
     }
 
     private static boolean confirms(Replica holder, Entry value) {
@@ -55,7 +55,7 @@ class DroppedValueMarksTest {
         return Objects.requireNonNull(holder.historyForSending(OWNER));
     }
 
-    private Run segment(long after, long upTo) {
+    private Segment segment(long after, long upTo) {
         return Objects.requireNonNull(historyAt(replica).readSegment(after, upTo, new Budget(1_000)));
     }
 
@@ -112,12 +112,12 @@ class DroppedValueMarksTest {
         drop(SECOND, isDormant);
         assertThat(replica.showsValueOf(OWNER)).isFalse();
 
-        receive(replica, new Run(OWNER, 1, 2, List.of(FIRST)));
+        receive(replica, new Segment(OWNER, 1, 2, List.of(FIRST)));
         assertThat(historyAt(replica).droppedAfter()).isEqualTo(2);
         assertThat(confirms(replica, SECOND)).isFalse();
         assertThat(replica.showsValueOf(OWNER)).isTrue();
 
-        receive(replica, new Run(OWNER, 2, 4, List.of(SECOND)));
+        receive(replica, new Segment(OWNER, 2, 4, List.of(SECOND)));
         assertThat(historyAt(replica).hasDroppedValues()).isFalse();
     }
 
@@ -126,7 +126,7 @@ class DroppedValueMarksTest {
         Replica small = withRoomFor(1);
         small.capacity().setPartial(true);
         small.setMembers(JournalReader.NO_MEMBERS);
-        assertThat(receive(small, both().orphaned()).refusal()).isEqualTo(MergeResult.Refusal.NONE);
+        assertThat(receive(small, both().hidden()).refusal()).isEqualTo(MergeResult.Refusal.NONE);
         small.setMembers(_ -> true);
 
         assertThat(receive(small, both()).refusal()).isEqualTo(MergeResult.Refusal.TOPIC_FULL);
@@ -155,7 +155,7 @@ class DroppedValueMarksTest {
     @ParameterizedTest
     @ValueSource(longs = {2, 4})
     void markSurvivesTheRetirementOfItsOrigin(long watermark) {
-        receive(replica, new Run(OWNER, 0, watermark, List.of(FIRST)));
+        receive(replica, new Segment(OWNER, 0, watermark, List.of(FIRST)));
         replica.setMembers(JournalReader.NO_MEMBERS);
         drop(FIRST, /* isDormant= */ true);
         replica.purgeUpTo(2);
@@ -173,10 +173,10 @@ class DroppedValueMarksTest {
     @Test
     void eventsThatTheSenderHasDroppedAreMarkedUnlessTheyWereReceivedBefore() {
         Replica events = Replica.ofEvents(TopicConfig.of("t"), new NodeId("self", 1));
-        receive(events, new Run(OWNER, 0, 4, List.of()));
+        receive(events, new Segment(OWNER, 0, 4, List.of()));
 
-        receive(events, new Run(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));
-        receive(events, new Run(OWNER, 4, 9, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));
+        receive(events, new Segment(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));
+        receive(events, new Segment(OWNER, 4, 9, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));
 
         assertThat(historyAt(events).droppedAfter()).isEqualTo(4);
         assertThat(historyAt(events).droppedUpTo()).isEqualTo(9);

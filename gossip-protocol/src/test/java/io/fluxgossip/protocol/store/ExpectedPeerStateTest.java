@@ -11,7 +11,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +44,8 @@ class ExpectedPeerStateTest {
     /** Applies the entry as the next write of its origin. */
     private static void receive(Replica replica, Entry entry) {
         NodeId writer = entry.origin();
-        Run run = new Run(writer, replica.watermark(writer), entry.timestamp(), List.of(entry));
-        replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+        Segment segment = new Segment(writer, replica.watermark(writer), entry.timestamp(), List.of(entry));
+        replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     /** Applies the entry as the next write of its origin, in the form of a dormant tombstone. */
@@ -53,8 +53,8 @@ class ExpectedPeerStateTest {
         NodeId writer = entry.origin();
         List<DormantTombstone> deleted =
                 List.of(new DormantTombstone(entry.key().longHash(), entry.timestamp()));
-        Run run = new Run(writer, replica.watermark(writer), entry.timestamp(), List.of(), deleted, 0);
-        replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+        Segment segment = new Segment(writer, replica.watermark(writer), entry.timestamp(), List.of(), deleted, 0);
+        replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     /** Returns random writes and deletes of a few keys, one for each timestamp from 1. */
@@ -107,7 +107,7 @@ class ExpectedPeerStateTest {
         receive(ours, write(X, 1, "k"));
         ours.write(new PendingWrite(Bytes.utf8("k"), Bytes.EMPTY), 100, 0);
         ours.beginHistory(true, 50, 70, 0);
-        ours.apply(new Run(self, 99, 100, List.of(write(self, 100, "k"))), Long.MAX_VALUE, new ArrayList<>());
+        ours.apply(new Segment(self, 99, 100, List.of(write(self, 100, "k"))), Long.MAX_VALUE, new ArrayList<>());
         receive(theirs, write(X, 1, "k"));
         assertThat(ours.expectedPeerState().expectedSum(theirs.digest())).isPresent();
     }
@@ -143,7 +143,7 @@ class ExpectedPeerStateTest {
     @Test
     void digestIsCoveredOnlyUpToGapFreeWatermarks() {
         receive(ours, write(X, 5, "k"));
-        ours.apply(new Run(Y, 3, 4, List.of(write(Y, 4, "beyond a gap"))), Long.MAX_VALUE, new ArrayList<>());
+        ours.apply(new Segment(Y, 3, 4, List.of(write(Y, 4, "beyond a gap"))), Long.MAX_VALUE, new ArrayList<>());
         assertThat(ours.expectedPeerState().covers(Digest.EMPTY)).isTrue();
         assertThat(ours.expectedPeerState().covers(Digest.of(X, 5))).isTrue();
         assertThat(ours.expectedPeerState().covers(Digest.of(X, 6))).isFalse();
@@ -172,7 +172,7 @@ class ExpectedPeerStateTest {
     /** Applies a peer's report that the entry was deleted. */
     private static void drop(Replica replica, Entry entry) {
         DormantTombstone write = new DormantTombstone(entry.key().longHash(), entry.timestamp());
-        replica.apply(Run.end(entry.origin(), write, entry.timestamp()), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(Segment.end(entry.origin(), write, entry.timestamp()), Long.MAX_VALUE, new ArrayList<>());
     }
 
     private static List<Version> stateUpTo(long timestamp, Replica replica) {
@@ -192,7 +192,7 @@ class ExpectedPeerStateTest {
         receive(ours, first);
         receive(ours, later);
         drop(ours, later);
-        ours.apply(new Run(X, 0, 1, List.of(first)), Long.MAX_VALUE, new ArrayList<>());
+        ours.apply(new Segment(X, 0, 1, List.of(first)), Long.MAX_VALUE, new ArrayList<>());
         assertThat(expected(theirs)).isEqualTo(theirs.fingerprint().state());
         assertThat(stateUpTo(1, ours)).containsExactly(first.version());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,15 +18,15 @@ class GcWatermarkTest {
 
     private final Replica replica = Replica.empty(TopicConfig.of("t"), new NodeId("here", 1));
 
-    private void apply(Run run) {
-        replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+    private void apply(Segment segment) {
+        replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     @Test
     void adoptedGcWatermarkPurgesTombstonesUpToIt() {
-        apply(new Run(A, 0, 9, List.of(), List.of(new DormantTombstone(1, 5), new DormantTombstone(2, 8)), 0));
+        apply(new Segment(A, 0, 9, List.of(), List.of(new DormantTombstone(1, 5), new DormantTombstone(2, 8)), 0));
         assertThat(replica.dormantCount()).isEqualTo(2);
-        apply(new Run(B, 0, 9, List.of(), List.of(), 6));
+        apply(new Segment(B, 0, 9, List.of(), List.of(), 6));
         assertThat(replica.gcWatermark()).isEqualTo(6);
         assertThat(replica.dormantCount()).isEqualTo(1);
     }

@@ -11,7 +11,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyRanges;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -39,13 +39,14 @@ class HeldWritesTest {
 
     private Entry receiveValue(String key, long timestamp) {
         Entry entry = new Entry(Bytes.utf8(key), Bytes.utf8("v"), new Version(timestamp, X));
-        replica.apply(new Run(X, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(new Segment(X, timestamp - 1, timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
         return entry;
     }
 
     private void receiveDormantDelete(String key, long timestamp) {
         List<DormantTombstone> deleted = List.of(new DormantTombstone(hash(key), timestamp));
-        replica.apply(new Run(X, timestamp - 1, timestamp, List.of(), deleted, 0), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(
+                new Segment(X, timestamp - 1, timestamp, List.of(), deleted, 0), Long.MAX_VALUE, new ArrayList<>());
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Dropped;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.table.VersionFilter;
 import java.util.ArrayList;
@@ -42,20 +42,20 @@ class HistoryTest {
         return new Entry(Bytes.utf8("key-" + timestamp), Bytes.EMPTY, new Version(timestamp, ORIGIN));
     }
 
-    private static Run run(long after, long upTo, long... timestamps) {
-        return new Run(
+    private static Segment segment(long after, long upTo, long... timestamps) {
+        return new Segment(
                 ORIGIN,
                 after,
                 upTo,
                 LongStream.of(timestamps).mapToObj(HistoryTest::entry).toList());
     }
 
-    private static List<Run> notIn(VersionFilter filter, History history) {
-        List<Run> runs = new ArrayList<>();
-        assertThat(history.addMissingFrom(filter, new Budget(NO_LIMIT), runs))
+    private static List<Segment> notIn(VersionFilter filter, History history) {
+        List<Segment> segments = new ArrayList<>();
+        assertThat(history.addMissingFrom(filter, new Budget(NO_LIMIT), segments))
                 .as("all fitted")
                 .isTrue();
-        return runs;
+        return segments;
     }
 
     private static VersionFilter filterOf(History history) {
@@ -68,17 +68,18 @@ class HistoryTest {
     void entryTooLargeForThePeerIsOmittedAndListed() {
         History history = of(1, 2, 3);
         int size = WireSize.entry(entry(2));
-        Run all = history.readSegment(0, 3, new Budget(NO_LIMIT, size));
-        assertThat(all).isEqualTo(run(0, 3, 1, 2, 3));
-        Run none = history.readSegment(0, 3, new Budget(NO_LIMIT, size - 1));
+        Segment all = history.readSegment(0, 3, new Budget(NO_LIMIT, size));
+        assertThat(all).isEqualTo(segment(0, 3, 1, 2, 3));
+        Segment none = history.readSegment(0, 3, new Budget(NO_LIMIT, size - 1));
         assertThat(none)
-                .isEqualTo(new Run(ORIGIN, 0, 3, List.of(), List.of(), 0, List.of(1L, 2L, 3L), Dropped.NOTHING, 0, 0));
+                .isEqualTo(
+                        new Segment(ORIGIN, 0, 3, List.of(), List.of(), 0, List.of(1L, 2L, 3L), Dropped.NOTHING, 0, 0));
     }
 
     @Test
     void segmentIsInVersionOrderRegardlessOfArrivalOrder() {
         History history = of(5, 2, 9, 7, 1);
-        assertThat(history.readSegment(0, 9, new Budget(NO_LIMIT))).isEqualTo(run(0, 9, 1, 2, 5, 7, 9));
+        assertThat(history.readSegment(0, 9, new Budget(NO_LIMIT))).isEqualTo(segment(0, 9, 1, 2, 5, 7, 9));
     }
 
     @Test
@@ -88,7 +89,7 @@ class HistoryTest {
         history.remove(entry(1));
         assertThat(history.contains(1)).isFalse();
         assertThat(history.contains(2)).isTrue();
-        assertThat(history.readSegment(0, 3, new Budget(NO_LIMIT))).isEqualTo(run(0, 3, 2));
+        assertThat(history.readSegment(0, 3, new Budget(NO_LIMIT))).isEqualTo(segment(0, 3, 2));
     }
 
     @Test
@@ -97,7 +98,7 @@ class HistoryTest {
         history.remove(entry(1));
         history.remove(entry(2));
         assertThat(history.isEmpty()).isTrue();
-        assertThat(history.readSegment(0, 2, new Budget(NO_LIMIT))).isEqualTo(run(0, 2));
+        assertThat(history.readSegment(0, 2, new Budget(NO_LIMIT))).isEqualTo(segment(0, 2));
     }
 
     @Test
@@ -107,7 +108,8 @@ class HistoryTest {
         Entry another = new Entry(Bytes.utf8("another"), Bytes.EMPTY, new Version(2, ORIGIN));
         history.add(another);
         assertThat(history.contains(2)).isTrue();
-        assertThat(history.readSegment(1, 2, new Budget(NO_LIMIT))).isEqualTo(new Run(ORIGIN, 1, 2, List.of(another)));
+        assertThat(history.readSegment(1, 2, new Budget(NO_LIMIT)))
+                .isEqualTo(new Segment(ORIGIN, 1, 2, List.of(another)));
         history.remove(another);
         assertThat(history.contains(2)).isFalse();
     }
@@ -117,7 +119,7 @@ class HistoryTest {
         History history = of(1, 2, 3);
         Entry over = new Entry(entry(2).key(), null, new Version(2, ORIGIN));
         history.replace(over);
-        assertThat(history.readSegment(1, 2, new Budget(NO_LIMIT))).isEqualTo(new Run(ORIGIN, 1, 2, List.of(over)));
+        assertThat(history.readSegment(1, 2, new Budget(NO_LIMIT))).isEqualTo(new Segment(ORIGIN, 1, 2, List.of(over)));
     }
 
     @Test
@@ -134,7 +136,7 @@ class HistoryTest {
         Budget budget = new Budget(1);
         assertThat(of(1).readSegment(0, 1, budget))
                 .as("the first entry always fits")
-                .isEqualTo(run(0, 1, 1));
+                .isEqualTo(segment(0, 1, 1));
         assertThat(of(1).readSegment(0, 1, budget)).isNull();
     }
 
@@ -142,20 +144,22 @@ class HistoryTest {
     void heldEntriesThatASegmentOmitsFromItsRangeAreListed() {
         History history = of(1, 2, 3, 4, 5, 6);
         history.remove(entry(4));
-        assertThat(history.entriesMissingFrom(run(1, 5, 2, 4))).containsExactly(entry(3), entry(5));
+        assertThat(history.entriesMissingFrom(segment(1, 5, 2, 4))).containsExactly(entry(3), entry(5));
     }
 
     @Test
     void segmentForAFilterStartsAfterAnEntryThatTheFilterContains() {
         History history = complete(1, 2, 5, 6, 9);
         assertThat(notIn(filterOf(of(2, 9)), history))
-                .containsExactly(run(0, 1, 1).withHorizon(9), run(2, 6, 5, 6).withHorizon(9));
+                .containsExactly(
+                        segment(0, 1, 1).withHorizon(9), segment(2, 6, 5, 6).withHorizon(9));
     }
 
     @Test
     void segmentForAFilterCoversOnlyItsEntryBeyondAGap() {
         History history = of(1, 2, 7, 9);
         history.ranges().cover(0, 2);
-        assertThat(notIn(filterOf(of()), history)).containsExactly(run(0, 2, 1, 2), run(6, 7, 7), run(8, 9, 9));
+        assertThat(notIn(filterOf(of()), history))
+                .containsExactly(segment(0, 2, 1, 2), segment(6, 7, 7), segment(8, 9, 9));
     }
 }

@@ -11,7 +11,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,9 +41,9 @@ class JournalCursorTest {
         cursor.recordRemovals(updates);
     }
 
-    private void receive(Run run) {
+    private void receive(Segment segment) {
         List<Update> updates = new ArrayList<>();
-        replica.apply(run, Long.MAX_VALUE, updates);
+        replica.apply(segment, Long.MAX_VALUE, updates);
         changed(updates);
     }
 
@@ -96,9 +96,9 @@ class JournalCursorTest {
 
     @Test
     void entryBeyondAGapIsJournaled() {
-        receive(new Run(B, 5, 9, List.of(entryOfB("late", 8))));
+        receive(new Segment(B, 5, 9, List.of(entryOfB("late", 8))));
         flush();
-        receive(new Run(B, 0, 5, List.of(entryOfB("early", 4))));
+        receive(new Segment(B, 0, 5, List.of(entryOfB("early", 4))));
         assertThat(read().get(Bytes.utf8("late"))).isNotNull();
         assertThat(read().watermark(B)).isZero();
         flush();
@@ -109,7 +109,7 @@ class JournalCursorTest {
     @Test
     void watermarkOfRetiredOriginIsJournaled() {
         replica.setMembers(A::equals);
-        receive(new Run(B, 0, 5, List.of(entryOfB("k", 4))));
+        receive(new Segment(B, 0, 5, List.of(entryOfB("k", 4))));
         write("newer", 10);
         assertThat(replica.histories()).doesNotContainKey(B);
         flush();
@@ -122,11 +122,11 @@ class JournalCursorTest {
 
     @Test
     void copyHasWhatLayBeyondAGapAndLeavesLaterWritesToTheChanges() {
-        receive(new Run(B, 5, 8, List.of(entryOfB("beyond the gap", 7))));
+        receive(new Segment(B, 5, 8, List.of(entryOfB("beyond the gap", 7))));
         flush();
         JournalCursor copy = cursor.newCursorFromStart();
-        receive(new Run(B, 0, 5, List.of(entryOfB("in the gap", 4))));
-        receive(new Run(B, 8, 9, List.of(entryOfB("later", 9))));
+        receive(new Segment(B, 0, 5, List.of(entryOfB("in the gap", 4))));
+        receive(new Segment(B, 8, 9, List.of(entryOfB("later", 9))));
 
         journal.clear();
         journal.add(copy.next(0));
@@ -161,7 +161,7 @@ class JournalCursorTest {
         List<Entry> entries = LongStream.rangeClosed(1, 100)
                 .mapToObj(timestamp -> new Entry(Bytes.utf8("k" + timestamp), value, new Version(timestamp, B)))
                 .toList();
-        receive(new Run(B, 0, 100, entries));
+        receive(new Segment(B, 0, 100, entries));
     }
 
     @Test
@@ -181,7 +181,7 @@ class JournalCursorTest {
     @Test
     void historyThatFindsThePieceFullIsInTheNextOne() {
         write("v".repeat(300_000), 1);
-        receive(new Run(B, 0, 1, List.of(entryOfB("b", 1))));
+        receive(new Segment(B, 0, 1, List.of(entryOfB("b", 1))));
         flush();
         assertThat(read().size()).isEqualTo(2);
     }
@@ -198,11 +198,11 @@ class JournalCursorTest {
     @ValueSource(strings = {"k", "new key"})
     void repairedWriteInARangeThatIsStoredIsJournaled(String key) {
         write("old", 1);
-        receive(new Run(B, 0, 5, List.of()));
+        receive(new Segment(B, 0, 5, List.of()));
         flush();
 
         List<Update> updates = new ArrayList<>();
-        replica.apply(new Run(B, 2, 3, List.of(entryOfB(key, 3))), Long.MAX_VALUE, updates);
+        replica.apply(new Segment(B, 2, 3, List.of(entryOfB(key, 3))), Long.MAX_VALUE, updates);
         updates.forEach(cursor::rewindIfPassed);
         flush();
 
@@ -211,8 +211,8 @@ class JournalCursorTest {
 
     @Test
     void restoredEntriesCountAsStoredAndAreNotJournaledAgain() {
-        receive(new Run(B, 0, 1, List.of(entryOfB("first", 1))));
-        receive(new Run(B, 4, 5, List.of(entryOfB("after a gap", 5))));
+        receive(new Segment(B, 0, 1, List.of(entryOfB("first", 1))));
+        receive(new Segment(B, 4, 5, List.of(entryOfB("after a gap", 5))));
 
         cursor.markAllStored();
 
@@ -238,7 +238,7 @@ class JournalCursorTest {
     @Test
     void discardedJournalLeavesNoWatermarkSoThatPeersSendAllAgain() {
         write("1", 1);
-        receive(new Run(B, 0, 5, List.of()));
+        receive(new Segment(B, 0, 5, List.of()));
         flush();
         JournalReader reader = new JournalReader("t", new NodeId("a", 2));
         journal.forEach(piece -> reader.read(piece, 0));

@@ -9,7 +9,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -31,7 +31,8 @@ class JournalStepsTest {
         List<Entry> entries = LongStream.rangeClosed(after + 1, upTo)
                 .mapToObj(timestamp -> new Entry(Bytes.utf8("k" + timestamp), VALUE, new Version(timestamp, WRITER)))
                 .toList();
-        Run segment = new Run(WRITER, after, upTo, entries).withHorizon(horizon).withLastStep(lastStep);
+        Segment segment =
+                new Segment(WRITER, after, upTo, entries).withHorizon(horizon).withLastStep(lastStep);
         replica.stage(segment).forEach(whole -> replica.apply(whole, Long.MAX_VALUE, new ArrayList<>()));
     }
 

@@ -19,7 +19,7 @@ import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.MergeResult.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,11 +56,11 @@ class ReplicaTest {
             Replica replica, NodeId origin, long timestamp, String key, @Nullable String value) {
         Entry entry =
                 new Entry(Bytes.utf8(key), value == null ? null : Bytes.utf8(value), new Version(timestamp, origin));
-        return receive(replica, new Run(origin, replica.knownUpTo(origin), timestamp, List.of(entry)));
+        return receive(replica, new Segment(origin, replica.knownUpTo(origin), timestamp, List.of(entry)));
     }
 
-    private static MergeResult receive(Replica replica, Run run) {
-        return replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+    private static MergeResult receive(Replica replica, Segment segment) {
+        return replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     // Totals and checksums
@@ -86,20 +86,20 @@ class ReplicaTest {
                 case 1 -> replica.write(new PendingWrite(key, value, Lease.of(5, true), null), timestamp, 0);
                 case 2 -> replica.write(new PendingWrite(key, null), timestamp, 0);
                 case 3 ->
-                    receive(run(origin, List.of(new Entry(key, value, new Version(timestamp, origin))), List.of()));
-                case 4 -> receive(run(origin, List.of(), List.of(new DormantTombstone(key.longHash(), timestamp))));
+                    receive(segment(origin, List.of(new Entry(key, value, new Version(timestamp, origin))), List.of()));
+                case 4 -> receive(segment(origin, List.of(), List.of(new DormantTombstone(key.longHash(), timestamp))));
                 case 5 -> replica.purgeUpTo(Math.max(0, timestamp - random.nextInt(200)));
-                case 6 -> receive(new Run(origin, timestamp, timestamp, List.of(), List.of(), timestamp / 2));
+                case 6 -> receive(new Segment(origin, timestamp, timestamp, List.of(), List.of(), timestamp / 2));
                 default -> touch(held);
             }
         }
 
-        private Run run(NodeId origin, List<Entry> entries, List<DormantTombstone> deleted) {
-            return new Run(origin, replica.watermark(origin), timestamp, entries, deleted, 0);
+        private Segment segment(NodeId origin, List<Entry> entries, List<DormantTombstone> deleted) {
+            return new Segment(origin, replica.watermark(origin), timestamp, entries, deleted, 0);
         }
 
-        private void receive(Run run) {
-            ReplicaTest.receive(replica, run);
+        private void receive(Segment segment) {
+            ReplicaTest.receive(replica, segment);
         }
 
         private void touch(@Nullable Entry held) {
@@ -109,12 +109,12 @@ class ReplicaTest {
             if (held.isTombstone()) {
                 replica.makeDormant(held);
             } else if (held.isOwned() && random.nextBoolean()) {
-                replica.replace(held, held.orphaned(held.isShown()));
+                replica.replace(held, held.hidden(held.isShown()));
             } else if (held.expires()) {
                 replica.expire(held);
             } else if (!held.origin().equals(SELF)) {
                 DormantTombstone over = new DormantTombstone(held.key().longHash(), held.timestamp());
-                receive(Run.end(held.origin(), over, held.timestamp()));
+                receive(Segment.end(held.origin(), over, held.timestamp()));
             }
         }
     }
@@ -177,18 +177,18 @@ class ReplicaTest {
         Entry first = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(1, X));
         Entry second = new Entry(Bytes.utf8("l"), Bytes.utf8("v"), new Version(2, X));
         DormantTombstone third = new DormantTombstone(Bytes.utf8("k").longHash(), 3);
-        Run run = new Run(X, 0, 3, List.of(first, second), List.of(third), 0);
-        MergeResult news = receive(replica, run);
+        Segment segment = new Segment(X, 0, 3, List.of(first, second), List.of(third), 0);
+        MergeResult news = receive(replica, segment);
         assertThat(news).isEqualTo(new MergeResult(1, 3, 2, 1, Refusal.NONE, false, List.of()));
         assertThat(news.hasNewData()).isTrue();
-        MergeResult again = receive(replica, run);
+        MergeResult again = receive(replica, segment);
         assertThat(again).isEqualTo(new MergeResult(3, 3, 0, 3, Refusal.NONE, false, List.of()));
         assertThat(again.hasNewData()).isFalse();
-        MergeResult empty = receive(replica, new Run(X, 3, 4, List.of()));
+        MergeResult empty = receive(replica, new Segment(X, 3, 4, List.of()));
         assertThat(empty.hasGap()).isFalse();
         assertThat(empty.hasNewData()).as("so much is known now").isTrue();
         assertThat(replica.hasGap(X)).isFalse();
-        assertThat(receive(replica, new Run(X, 5, 6, List.of())).hasGap()).isTrue();
+        assertThat(receive(replica, new Segment(X, 5, 6, List.of())).hasGap()).isTrue();
         assertThat(replica.hasGap(X)).isTrue();
     }
 
@@ -209,7 +209,7 @@ class ReplicaTest {
         receive(replica, X, 1, "k", "v");
         assertThat(reported).last().isEqualTo(replica.fingerprint());
         reported.clear();
-        receive(replica, new Run(X, 1, 2, List.of()));
+        receive(replica, new Segment(X, 1, 2, List.of()));
         assertThat(reported).last().isEqualTo(replica.fingerprint());
     }
 
@@ -247,10 +247,10 @@ class ReplicaTest {
         receive(replica, X, 3, "k", "v");
         assertThat(replica.lastTimestamp()).isEqualTo(3);
         Entry beyond = new Entry(Bytes.utf8("l"), Bytes.EMPTY, new Version(8, X));
-        receive(replica, new Run(X, 6, 8, List.of(beyond)));
+        receive(replica, new Segment(X, 6, 8, List.of(beyond)));
         assertThat(replica.lastTimestamp()).isEqualTo(8);
         Entry large = new Entry(Bytes.utf8("too large"), Bytes.EMPTY, new Version(11, X));
-        receive(replica, new Run(X, 9, 11, List.of(large)));
+        receive(replica, new Segment(X, 9, 11, List.of(large)));
         assertThat(replica.lastTimestamp()).isEqualTo(11);
     }
 
@@ -331,7 +331,7 @@ class ReplicaTest {
         Replica replica = replica(Limits.DEFAULT);
         receive(replica, X, 5, "k", "v");
         receive(replica, Y, 7, "l", "v");
-        receive(replica, new Run(OTHERS.get(2), 3, 4, List.of()));
+        receive(replica, new Segment(OTHERS.get(2), 3, 4, List.of()));
         Digest theirs = digest(Map.of(X, 5L, Y, 6L));
         assertThat(replica.originsAhead(theirs)).isEqualTo(Digest.of(Y, 6));
         assertThat(replica.originsBehind(theirs)).isEqualTo(Digest.EMPTY);
@@ -352,7 +352,7 @@ class ReplicaTest {
         Replica replica = replica(Limits.DEFAULT);
         receive(replica, X, 1, "a", "v");
         receive(replica, X, 2, "b", "v");
-        receive(replica, new Run(X, 2, 3, List.of(), List.of(new DormantTombstone(7, 3)), 0));
+        receive(replica, new Segment(X, 2, 3, List.of(), List.of(new DormantTombstone(7, 3)), 0));
 
         assertThat(replica.rewind(X, 1)).hasSize(1);
 
@@ -415,13 +415,14 @@ class ReplicaTest {
     void absenceOfAnOldValueCountsAsADeleteUnlessANewerWriteWasRefused(boolean hasRefused, int applied) {
         Replica replica = Replica.forRestore("t", SELF);
         replica.setLimits(Limits.DEFAULT.withMaxEntryBytes(100));
-        receive(replica, new Run(X, 0, 5, List.of(), List.of(), 5));
+        receive(replica, new Segment(X, 0, 5, List.of(), List.of(), 5));
         if (hasRefused) {
             receive(replica, Y, 6, "k", "v".repeat(200));
             replica.forgetRefused();
         }
 
         Entry old = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(3, X));
-        assertThat(receive(replica, new Run(X, 2, 3, List.of(old))).applied()).isEqualTo(applied);
+        assertThat(receive(replica, new Segment(X, 2, 3, List.of(old))).applied())
+                .isEqualTo(applied);
     }
 }

@@ -7,7 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class RestampedSketchTest {
         Replica replica = Replica.empty(TopicConfig.of("t"), new NodeId("self", 1));
         for (Version version : List.of(new Version(50, other), new Version(1_000, wrong))) {
             replica.apply(
-                    new Run(version.origin(), 0, version.timestamp(), List.of(new Entry(key, key, version))),
+                    new Segment(version.origin(), 0, version.timestamp(), List.of(new Entry(key, key, version))),
                     Long.MAX_VALUE,
                     new ArrayList<>());
         }

@@ -9,7 +9,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.PendingWrite;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +72,7 @@ class RestampingTest {
     void entrySupersededByARestampedWriteCanBeAppliedAgain() {
         write("k", Bytes.EMPTY, 100);
         Entry later = new Entry(Bytes.utf8("k"), Bytes.utf8("later"), new Version(40, OTHER));
-        Run segment = new Run(OTHER, 0, 40, List.of(later));
+        Segment segment = new Segment(OTHER, 0, 40, List.of(later));
         replica.apply(segment, LATEST, new ArrayList<>());
         replica.beginHistory(false, LATEST, 70, 0);
         assertThat(replica.watermark(OTHER)).isZero();
@@ -85,8 +85,8 @@ class RestampingTest {
     void watermarkOfRetiredOriginIsResetIfLaterThanTheRestampedWrite() {
         NodeId early = new NodeId("early", 1);
         replica.setMembers(JournalReader.NO_MEMBERS);
-        replica.apply(new Run(early, 0, 20, List.of()), LATEST, new ArrayList<>());
-        replica.apply(new Run(OTHER, 0, 40, List.of()), LATEST, new ArrayList<>());
+        replica.apply(new Segment(early, 0, 20, List.of()), LATEST, new ArrayList<>());
+        replica.apply(new Segment(OTHER, 0, 40, List.of()), LATEST, new ArrayList<>());
         assertThat(replica.recentlyRetired()).containsExactly(early, OTHER);
         write("late", Bytes.EMPTY, 100);
         replica.beginHistory(false, LATEST, 70, 0);
@@ -118,7 +118,9 @@ class RestampingTest {
     private void receiveFromOther(String key, long timestamp, boolean isOwned) {
         Entry entry = new Entry(Bytes.utf8(key), Bytes.EMPTY, timestamp, OTHER, Lease.of(0, isOwned), Entry.NONE_SEEN);
         replica.apply(
-                new Run(OTHER, replica.watermark(OTHER), timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
+                new Segment(OTHER, replica.watermark(OTHER), timestamp, List.of(entry)),
+                Long.MAX_VALUE,
+                new ArrayList<>());
     }
 
     @Test
@@ -140,7 +142,7 @@ class RestampingTest {
 
         assertThat(held("owned"))
                 .extracting(Entry::timestamp, Entry::lease)
-                .containsExactly(atSecond(240), new Lease(60_000, 60_005, /* owned= */ true, /* orphaned= */ false));
+                .containsExactly(atSecond(240), new Lease(60_000, 60_005, /* owned= */ true, /* hidden= */ false));
         assertThat(held("plain")).extracting(Entry::timestamp, Entry::expires).containsExactly(atSecond(301), false);
     }
 

@@ -11,7 +11,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -52,8 +52,8 @@ class RetiredOriginsTest {
     }
 
     private static void receive(Replica some, long after, Entry entry) {
-        Run run = new Run(entry.origin(), after, entry.timestamp(), List.of(entry));
-        some.apply(run, Long.MAX_VALUE, new ArrayList<>());
+        Segment segment = new Segment(entry.origin(), after, entry.timestamp(), List.of(entry));
+        some.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     private void leave() {
@@ -102,7 +102,7 @@ class RetiredOriginsTest {
     /** Applies a delete of which only the hash of the key is sent. */
     private void receiveDormantTombstone(NodeId origin, long timestamp) {
         List<DormantTombstone> deleted = List.of(new DormantTombstone(1, timestamp));
-        replica.apply(new Run(origin, 0, timestamp, List.of(), deleted, 0), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(new Segment(origin, 0, timestamp, List.of(), deleted, 0), Long.MAX_VALUE, new ArrayList<>());
     }
 
     /** A node that opens and closes a topic all day would fill the digest. */
@@ -172,7 +172,8 @@ class RetiredOriginsTest {
         List<NodeId> origins = IntStream.range(0, 100)
                 .mapToObj(i -> new NodeId("pod-" + (999 - i), 1))
                 .toList();
-        origins.forEach(origin -> replica.apply(new Run(origin, 0, 1, List.of()), Long.MAX_VALUE, new ArrayList<>()));
+        origins.forEach(
+                origin -> replica.apply(new Segment(origin, 0, 1, List.of()), Long.MAX_VALUE, new ArrayList<>()));
         assertThat(replica.recentlyRetired()).isEqualTo(origins);
         return origins;
     }
@@ -182,7 +183,7 @@ class RetiredOriginsTest {
         List<NodeId> origins = retireOneAfterTheOther();
 
         assertThat(replica.rangesOutsideTheDigest(new Budget(1 << 20)))
-                .map(Run::origin)
+                .map(Segment::origin)
                 .isEqualTo(origins);
     }
 

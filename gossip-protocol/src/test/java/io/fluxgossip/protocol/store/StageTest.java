@@ -9,7 +9,7 @@ import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -20,9 +20,9 @@ class StageTest {
 
     private static final NodeId WRITER = new NodeId("writer", 1);
 
-    private static Run write(long timestamp, long key) {
+    private static Segment write(long timestamp, long key) {
         Entry entry = new Entry(Bytes.utf8("k" + key), Bytes.utf8("v" + timestamp), new Version(timestamp, WRITER));
-        return new Run(WRITER, timestamp - 1, timestamp, List.of(entry)).ordered();
+        return new Segment(WRITER, timestamp - 1, timestamp, List.of(entry)).ordered();
     }
 
     private static Replica empty() {
@@ -30,14 +30,14 @@ class StageTest {
     }
 
     /** Returns the segment {@code (after, upTo]} of a history in which the write at each timestamp has its own key. */
-    private static Run writes(long after, long upTo, long horizon, long lastStep) {
+    private static Segment writes(long after, long upTo, long horizon, long lastStep) {
         List<Entry> entries = LongStream.rangeClosed(after + 1, upTo)
                 .mapToObj(timestamp -> write(timestamp, timestamp).entries().getFirst())
                 .toList();
-        return new Run(WRITER, after, upTo, entries).withHorizon(horizon).withLastStep(lastStep);
+        return new Segment(WRITER, after, upTo, entries).withHorizon(horizon).withLastStep(lastStep);
     }
 
-    private static void receive(Replica replica, Run segment) {
+    private static void receive(Replica replica, Segment segment) {
         replica.stage(segment).forEach(whole -> replica.apply(whole, Long.MAX_VALUE, new ArrayList<>()));
     }
 
@@ -111,7 +111,7 @@ class StageTest {
         receive(replica, writes(0, 2, 4, 4));
         assertThat(replica.size()).isZero();
 
-        receive(replica, new Run(WRITER, 2, 4, List.of()));
+        receive(replica, new Segment(WRITER, 2, 4, List.of()));
 
         assertThat(replica.watermark(WRITER)).isEqualTo(4);
     }

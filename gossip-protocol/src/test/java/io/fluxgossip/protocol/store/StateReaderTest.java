@@ -15,7 +15,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Message.StateRequest;
 import io.fluxgossip.protocol.message.PieceReader;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -49,11 +49,11 @@ class StateReaderTest {
                 Bytes.utf8("v".repeat(random.nextInt(30))),
                 new Version(timestamp, origin));
         long after = random.nextInt(4) == 0 ? timestamp - 1 : replica.watermark(origin);
-        receive(replica, new Run(origin, after, timestamp, List.of(entry)));
+        receive(replica, new Segment(origin, after, timestamp, List.of(entry)));
     }
 
-    private static void receive(Replica replica, Run run) {
-        replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+    private static void receive(Replica replica, Segment segment) {
+        replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     private StateReader reader(Digest beyond, int pieceBytes) {
@@ -61,7 +61,7 @@ class StateReaderTest {
     }
 
     private void applyAtPeer(Delta delta) {
-        delta.runs().forEach(run -> receive(there, run));
+        delta.segments().forEach(segment -> receive(there, segment));
     }
 
     @Test
@@ -78,8 +78,8 @@ class StateReaderTest {
             State piece;
             do {
                 piece = reader.next(0);
-                piece.delta().runs().forEach(run -> receive(to, run));
-                piece.beyondGaps().runs().forEach(run -> receive(to, run));
+                piece.delta().segments().forEach(segment -> receive(to, segment));
+                piece.beyondGaps().segments().forEach(segment -> receive(to, segment));
                 if (!piece.last() && random.nextInt(3) == 0) {
                     write(from, random, ++timestamp);
                 }
@@ -91,33 +91,33 @@ class StateReaderTest {
 
     @Test
     void smallStateIsReadAsOnePiece() {
-        receive(here, run(origin(1), 0, 5, "k"));
-        receive(here, run(origin(1), 7, 8, "beyond a gap"));
-        receive(here, run(origin(2), 0, 6, "l"));
+        receive(here, segment(origin(1), 0, 5, "k"));
+        receive(here, segment(origin(1), 7, 8, "beyond a gap"));
+        receive(here, segment(origin(2), 0, 6, "l"));
         State all = reader(Digest.EMPTY, 1_000).next(0);
         assertThat(all.last()).isTrue();
-        assertThat(all.delta()).isEqualTo(Delta.of(run(origin(1), 0, 5, "k"), run(origin(2), 0, 6, "l")));
-        assertThat(all.beyondGaps()).isEqualTo(Delta.of(run(origin(1), 7, 8, "beyond a gap")));
+        assertThat(all.delta()).isEqualTo(Delta.of(segment(origin(1), 0, 5, "k"), segment(origin(2), 0, 6, "l")));
+        assertThat(all.beyondGaps()).isEqualTo(Delta.of(segment(origin(1), 7, 8, "beyond a gap")));
     }
 
-    private static Run run(NodeId origin, long after, long upTo, String key) {
+    private static Segment segment(NodeId origin, long after, long upTo, String key) {
         Entry entry = new Entry(Bytes.utf8(key), Bytes.EMPTY, new Version(upTo, origin));
-        return new Run(origin, after, upTo, List.of(entry));
+        return new Segment(origin, after, upTo, List.of(entry));
     }
 
     @Test
     void entriesCoveredByThePeersDigestAreOmitted() {
-        receive(here, run(origin(1), 0, 5, "k"));
-        receive(here, run(origin(1), 5, 8, "l"));
+        receive(here, segment(origin(1), 0, 5, "k"));
+        receive(here, segment(origin(1), 5, 8, "l"));
         State rest = reader(Digest.of(origin(1), 5), 1_000).next(0);
-        assertThat(rest.delta()).isEqualTo(Delta.of(run(origin(1), 5, 8, "l")));
+        assertThat(rest.delta()).isEqualTo(Delta.of(segment(origin(1), 5, 8, "l")));
         assertThat(reader(Digest.of(origin(1), 8), 1_000).next(0).delta()).isEqualTo(Delta.EMPTY);
     }
 
     @Test
     void pieceContainsOneEntryEvenIfItExceedsTheBudget() {
         for (int i = 1; i <= 20; i++) {
-            receive(here, run(origin(i % 3), here.watermark(origin(i % 3)), i, "key " + i));
+            receive(here, segment(origin(i % 3), here.watermark(origin(i % 3)), i, "key " + i));
         }
         StateReader reader = reader(Digest.EMPTY, 1);
         int pieces = 0;
@@ -156,7 +156,7 @@ class StateReaderTest {
     @ValueSource(ints = {1, 60, 100, 200})
     void writesAfterGapsArriveAlthoughTheyTakeSeveralPieces(int pieceBytes) {
         for (long timestamp : List.of(2L, 4L, 6L, 7L, 8L, 9L)) {
-            receive(here, run(origin(1), timestamp - 1, timestamp, "k" + timestamp));
+            receive(here, segment(origin(1), timestamp - 1, timestamp, "k" + timestamp));
         }
 
         streamToPeer(reader(Digest.EMPTY, pieceBytes));
@@ -175,7 +175,7 @@ class StateReaderTest {
                         new Lease(100, 100 + millis),
                         Entry.NONE_SEEN))
                 .toList();
-        receive(here, new Run(origin(1), 0, 9, events));
+        receive(here, new Segment(origin(1), 0, 9, events));
         RecentFirstReader reader = new RecentFirstReader(
                 here,
                 new StateRequest("t", Digest.EMPTY, /* recentMillis= */ 3),

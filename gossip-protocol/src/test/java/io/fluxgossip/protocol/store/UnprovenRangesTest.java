@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,12 +16,12 @@ class UnprovenRangesTest {
     private static final NodeId X = new NodeId("x", 1);
 
     private static Delta range(long after, long upTo) {
-        return Delta.of(new Run(X, after, upTo, List.of()));
+        return Delta.of(new Segment(X, after, upTo, List.of()));
     }
 
     private static UnprovenRanges receivedUpTo(long watermark) {
         Replica replica = Replica.empty(TopicConfig.of("t"), new NodeId("self", 1));
-        replica.apply(new Run(X, 0, watermark, List.of()), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(new Segment(X, 0, watermark, List.of()), Long.MAX_VALUE, new ArrayList<>());
         return replica.unprovenRanges();
     }
 

@@ -17,7 +17,7 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +55,10 @@ class ExpiriesTest {
             expiries.onUpdate(replica.write(write, timestamp, context.nowMillis()));
         }
 
-        void receive(Run run) {
+        void receive(Segment segment) {
             List<Update> updates = new ArrayList<>();
-            replica.apply(Delta.of(run).heldAt(context.leaseMillis()).runs().get(0), Long.MAX_VALUE, updates);
+            replica.apply(
+                    Delta.of(segment).heldAt(context.leaseMillis()).segments().get(0), Long.MAX_VALUE, updates);
             updates.forEach(expiries::onUpdate);
         }
 
@@ -154,13 +155,13 @@ class ExpiriesTest {
     void valueReceivedAgainExpiresAtItsNewDeadline() {
         NodeId other = new NodeId("other", 1);
         Entry written = new Entry(Bytes.utf8("k"), Bytes.EMPTY, new Version(5, other), 100);
-        node.receive(new Run(other, 0, 5, List.of(written)));
+        node.receive(new Segment(other, 0, 5, List.of(written)));
         DormantTombstone deleted = new DormantTombstone(written.key().longHash(), 6);
-        node.receive(new Run(other, 5, 6, List.of(), List.of(deleted), 0));
+        node.receive(new Segment(other, 5, 6, List.of(), List.of(deleted), 0));
         node.replica.purgeUpTo(6);
         node.replica.setRole(Role.OBSERVER); // A member would recognize the value.
         node.at(20);
-        node.receive(new Run(other, 4, 5, List.of(written)));
+        node.receive(new Segment(other, 4, 5, List.of(written)));
         node.at(100);
         assertThat(node.fireExpiry(100)).isEmpty();
         node.at(120);

@@ -36,8 +36,8 @@ class ObserverPruningTest {
         Peers peers = new Peers(SELF);
         peers.set(LiveView.of(BOTH), TwoCores.NOW);
         observerPruning = new OpenTopic(context, peers, TopicConfig.of("t"), replica, List.of()).observerPruning();
-        replica.apply(TwoCores.run(GONE, 0, 5, "first"), Long.MAX_VALUE, new ArrayList<>());
-        replica.apply(TwoCores.run(GONE, 5, 9, "second"), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(TwoCores.segment(GONE, 0, 5, "first"), Long.MAX_VALUE, new ArrayList<>());
+        replica.apply(TwoCores.segment(GONE, 5, 9, "second"), Long.MAX_VALUE, new ArrayList<>());
     }
 
     /** Reports a member's watermark of the departed node, and returns the members to compare with next. */

@@ -15,7 +15,7 @@ import io.fluxgossip.protocol.message.DigestRequest.Full;
 import io.fluxgossip.protocol.message.DigestRequest.Graft;
 import io.fluxgossip.protocol.message.DigestRequest.Hashed;
 import io.fluxgossip.protocol.message.HashedVersion;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.SketchKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -95,17 +95,17 @@ final class DigestRequestFormat {
     }
 
     private static void writeProof(DigestRequest.Proof proof, FieldWriter out) {
-        RunFormat.writeAll(PROOF_RANGES, proof.ranges(), out);
+        SegmentFormat.writeAll(PROOF_RANGES, proof.ranges(), out);
         out.flag(PROOF_WANTS_RETIRED, proof.wantsRetired());
     }
 
     /** Reads a request without its topic. */
     private static DigestRequest.Proof readProof(FieldReader in) {
-        List<Run> ranges = new ArrayList<>();
+        List<Segment> ranges = new ArrayList<>();
         boolean wantsRetired = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
-                case PROOF_RANGES -> ranges.add(in.nested(RunFormat::read));
+                case PROOF_RANGES -> ranges.add(in.nested(SegmentFormat::read));
                 case PROOF_WANTS_RETIRED -> wantsRetired = in.flag();
                 default -> in.skip(tag);
             }

@@ -94,6 +94,6 @@ final class EntryFormat {
         if (ttl == 0) {
             return Lease.of(0, owned);
         }
-        return new Lease(ttl, Math.max(0, ttl - age), owned, /* orphaned= */ false);
+        return new Lease(ttl, Math.max(0, ttl - age), owned, /* hidden= */ false);
     }
 }

@@ -3,7 +3,7 @@ package io.fluxgossip.rsocket.wire;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse.Lacking;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class LackingFormat {
 
     /** Segments with the entries that the peer lacks. */
-    private static final int RUNS = 1 << Tags.SHIFT | Tags.LENGTH;
+    private static final int SEGMENTS = 1 << Tags.SHIFT | Tags.LENGTH;
 
     /** Set if the peer lacks more entries than fit into this response. */
     private static final int MORE = 2 << Tags.SHIFT | Tags.VARINT;
@@ -24,23 +24,23 @@ final class LackingFormat {
     private LackingFormat() {}
 
     static void write(Lacking lacking, FieldWriter out) {
-        RunFormat.writeAll(RUNS, lacking.delta(), out);
+        SegmentFormat.writeAll(SEGMENTS, lacking.delta(), out);
         out.flag(MORE, lacking.more());
         DigestFormat.writeAll(WANTS, lacking.wants(), out);
     }
 
     static Lacking read(String topic, FieldReader in) {
-        List<Run> runs = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         boolean more = false;
         NavigableMap<NodeId, Long> wants = new TreeMap<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
-                case RUNS -> runs.add(in.nested(RunFormat::read));
+                case SEGMENTS -> segments.add(in.nested(SegmentFormat::read));
                 case MORE -> more = in.flag();
                 case WANTS -> DigestFormat.readWatermarkInto(wants, in);
                 default -> in.skip(tag);
             }
         }
-        return new Lacking(topic, new Delta(runs), more, DigestFormat.toDigest(wants));
+        return new Lacking(topic, new Delta(segments), more, DigestFormat.toDigest(wants));
     }
 }

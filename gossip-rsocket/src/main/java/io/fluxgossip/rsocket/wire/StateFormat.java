@@ -3,7 +3,7 @@ package io.fluxgossip.rsocket.wire;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +16,7 @@ final class StateFormat {
     private static final int TOPIC = 1 << Tags.SHIFT | Tags.LENGTH;
 
     /** Segments of histories that the sender holds without a gap. */
-    private static final int RUNS = 2 << Tags.SHIFT | Tags.LENGTH;
+    private static final int SEGMENTS = 2 << Tags.SHIFT | Tags.LENGTH;
 
     /** Set in the last piece of the stream. */
     private static final int LAST = 3 << Tags.SHIFT | Tags.VARINT;
@@ -39,44 +39,44 @@ final class StateFormat {
 
     static void write(State state, FieldWriter out) {
         out.text(TOPIC, state.topic());
-        RunFormat.writeAll(RUNS, state.delta(), out);
+        SegmentFormat.writeAll(SEGMENTS, state.delta(), out);
         out.flag(LAST, state.last());
-        RunFormat.writeAll(BEYOND_GAPS, state.beyondGaps(), out);
+        SegmentFormat.writeAll(BEYOND_GAPS, state.beyondGaps(), out);
         Delta unproven = state.unproven();
         if (unproven != null) {
-            out.nested(UNPROVEN, unproven, (ranges, fields) -> RunFormat.writeAll(RANGES, ranges, fields));
+            out.nested(UNPROVEN, unproven, (ranges, fields) -> SegmentFormat.writeAll(RANGES, ranges, fields));
         }
         state.retirement()
-                .forEach(origin -> out.nested(RETIREMENT, new Run(origin, 0, 1, List.of()), RunFormat::write));
+                .forEach(origin -> out.nested(RETIREMENT, new Segment(origin, 0, 1, List.of()), SegmentFormat::write));
     }
 
     static State read(FieldReader in) {
         String topic = null;
-        List<Run> runs = new ArrayList<>();
-        List<Run> beyondGaps = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
+        List<Segment> beyondGaps = new ArrayList<>();
         boolean last = false;
         Delta unproven = null;
         List<NodeId> retirement = new ArrayList<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
-                case RUNS -> runs.add(in.nested(RunFormat::read));
-                case BEYOND_GAPS -> beyondGaps.add(in.nested(RunFormat::read));
+                case SEGMENTS -> segments.add(in.nested(SegmentFormat::read));
+                case BEYOND_GAPS -> beyondGaps.add(in.nested(SegmentFormat::read));
                 case LAST -> last = in.flag();
                 case UNPROVEN -> unproven = in.nested(StateFormat::readRanges);
-                case RETIREMENT -> retirement.add(in.nested(RunFormat::read).origin());
+                case RETIREMENT -> retirement.add(in.nested(SegmentFormat::read).origin());
                 default -> in.skip(tag);
             }
         }
         return new State(
-                in.required("topic", topic), new Delta(runs), new Delta(beyondGaps), last, unproven, retirement);
+                in.required("topic", topic), new Delta(segments), new Delta(beyondGaps), last, unproven, retirement);
     }
 
     private static Delta readRanges(FieldReader in) {
-        List<Run> ranges = new ArrayList<>();
+        List<Segment> ranges = new ArrayList<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             if (tag == RANGES) {
-                ranges.add(in.nested(RunFormat::read));
+                ranges.add(in.nested(SegmentFormat::read));
             } else {
                 in.skip(tag);
             }

@@ -12,7 +12,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.Push;
 import io.fluxgossip.protocol.message.Message.StateRequest;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.rsocket.wire.Frame.Tell;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -42,8 +42,8 @@ class FrameCostTest {
     @Test
     void aPushOfOneEntryOf20BytesTakes71BytesAndLessThanOneKibibyteToWriteOrRead() {
         Entry entry = new Entry(Bytes.utf8("dark-mod"), Bytes.utf8("on for all.."), new Version(NOW, ORIGIN));
-        Run run = new Run(ORIGIN, NOW - (1000 << Version.COUNTER_BITS), NOW, List.of(entry));
-        Frame push = new Tell(new Push("flags", Delta.of(run)));
+        Segment segment = new Segment(ORIGIN, NOW - (1000 << Version.COUNTER_BITS), NOW, List.of(entry));
+        Frame push = new Tell(new Push("flags", Delta.of(segment)));
         assertThat(new FrameWriter(push).size()).isEqualTo(71);
         assertThat(toWrite(push)).isLessThan(1024);
         assertThat(toRead(Wire.bytes(push))).isLessThan(1024);
@@ -75,13 +75,13 @@ class FrameCostTest {
     @Test
     void noFrameTakesMoreThan80TimesItsBytesOnTheHeap() throws IOException {
         byte[] topic = {0x0A, 1, 't'};
-        byte[] run = {0x0A, 1, 'a', 0x20, (byte) 0xFF, (byte) 0xFF, 0x7F};
+        byte[] segment = {0x0A, 1, 'a', 0x20, (byte) 0xFF, (byte) 0xFF, 0x7F};
         byte[] entry = {0x2A, 2, 0x18, 1};
-        byte[] emptyRun = {0x12, 3, 0x0A, 1, 'a'};
+        byte[] emptySegment = {0x12, 3, 0x0A, 1, 'a'};
         byte[] request = {0x0A, 5, 0x0A, 1, 't', 0x1A, 0};
         byte[] response = {0x0A, 5, 0x0A, 1, 't', 0x22, 0};
-        assertAllocationIsBounded("entries", Kind.PUSH, topic, HostileFrameTest.field(2, many(run, n -> entry)));
-        assertAllocationIsBounded("runs", Kind.STATE, many(topic, n -> emptyRun));
+        assertAllocationIsBounded("entries", Kind.PUSH, topic, HostileFrameTest.field(2, many(segment, n -> entry)));
+        assertAllocationIsBounded("runs", Kind.STATE, many(topic, n -> emptySegment));
         assertAllocationIsBounded("watermarks", Kind.STATE_REQUEST, many(topic, FrameCostTest::watermark));
         assertAllocationIsBounded("inquiries", Kind.EXCHANGE, many(new byte[0], n -> request));
         assertAllocationIsBounded("replies", Kind.ANSWER, many(new byte[0], n -> response));
@@ -165,9 +165,9 @@ class FrameCostTest {
     }
 
     /** Returns the smallest allocation of several runs, since the first runs load classes and are not compiled yet. */
-    private static long minAllocation(int runs, Consumer<Origins> step) {
+    private static long minAllocation(int segments, Consumer<Origins> step) {
         long least = Long.MAX_VALUE;
-        for (int i = 0; i < runs; i++) {
+        for (int i = 0; i < segments; i++) {
             Origins ofNode = new Origins();
             least = Math.min(least, Allocations.of(() -> step.accept(ofNode)));
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class FrameLimitsTest {
 
     private static final Proto.Entry ENTRY = Proto.Entry.newBuilder().setStep(5).build();
-    private static final Proto.Run RUN = Proto.Run.newBuilder()
+    private static final Proto.Segment SEGMENT = Proto.Segment.newBuilder()
             .setName("a")
             .setGeneration(1)
             .setAfter(100)
@@ -44,15 +44,15 @@ class FrameLimitsTest {
     @Test
     void anEnvelopeHasOneKind() {
         refused(new byte[0], "an envelope without content");
-        ByteString push = push(RUN).toByteString();
+        ByteString push = push(SEGMENT).toByteString();
         refused(push.concat(push).toByteArray(), "a second kind, where there may be one");
     }
 
     @Test
     void topicNameIsRequiredAndHasAtMost255Bytes() {
-        refused(push("", RUN), "no topic");
-        accepted(push("x".repeat(255), RUN));
-        refused(push("x".repeat(256), RUN), "the name of a topic has 256 bytes, limit 255");
+        refused(push("", SEGMENT), "no topic");
+        accepted(push("x".repeat(255), SEGMENT));
+        refused(push("x".repeat(256), SEGMENT), "the name of a topic has 256 bytes, limit 255");
         byte[] emptyTopic = {0x0A, 2, 0x0A, 0};
         refused(emptyTopic, "the name of a topic is empty");
     }
@@ -72,26 +72,28 @@ class FrameLimitsTest {
         refused(surrogate, "is not valid UTF-8");
         byte[] overlong = {0x0A, 4, 0x0A, 2, (byte) 0xC0, (byte) 0x80};
         refused(overlong, "is not valid UTF-8");
-        accepted(push("\uFFFD", RUN));
+        accepted(push("\uFFFD", SEGMENT));
     }
 
     @Test
     void originRequiresValidNameAndGeneration() {
-        refused(push(RUN.toBuilder().clearName().build()), "no name of an origin");
+        refused(push(SEGMENT.toBuilder().clearName().build()), "no name of an origin");
         refused(
-                push(RUN.toBuilder().setName("x".repeat(256)).build()),
+                push(SEGMENT.toBuilder().setName("x".repeat(256)).build()),
                 "the name of an origin has 256 bytes, limit 255");
         refused(
-                push(RUN.toBuilder().setGeneration(-1).build()),
+                push(SEGMENT.toBuilder().setGeneration(-1).build()),
                 "the generation of an origin is 18446744073709551615, limit 9223372036854775807");
     }
 
     @Test
     void segmentBoundsStayWithin63Bits() {
-        refused(push(RUN.toBuilder().setAfter(-1).build()), "the beginning of a run is 18446744073709551615, limit");
-        refused(push(RUN.toBuilder().setLength(-1).build()), "the length of a run is 18446744073709551615, limit");
         refused(
-                push(RUN.toBuilder().setLength(Long.MAX_VALUE).build()),
+                push(SEGMENT.toBuilder().setAfter(-1).build()),
+                "the beginning of a run is 18446744073709551615, limit");
+        refused(push(SEGMENT.toBuilder().setLength(-1).build()), "the length of a run is 18446744073709551615, limit");
+        refused(
+                push(SEGMENT.toBuilder().setLength(Long.MAX_VALUE).build()),
                 "the end of a run is 9223372036854775907, limit 9223372036854775807");
     }
 
@@ -103,17 +105,21 @@ class FrameLimitsTest {
         refused(push(withStep(6)), "cannot follow 100 in the run (100, 105]");
     }
 
-    private static Proto.Run withStep(long step) {
-        return RUN.toBuilder().setEntries(0, ENTRY.toBuilder().setStep(step)).build();
+    private static Proto.Segment withStep(long step) {
+        return SEGMENT.toBuilder()
+                .setEntries(0, ENTRY.toBuilder().setStep(step))
+                .build();
     }
 
     @Test
     void segmentsAreOrderedAndDoNotOverlap() {
-        Proto.Run later = RUN.toBuilder().setAfter(105).build();
-        accepted(push(RUN, later));
-        refused(push(later, RUN), "the runs of a delta must be ordered and must not overlap; a@1 (100, 105] follows");
-        refused(push(RUN, RUN), "the runs of a delta must be ordered and must not overlap");
-        refused(push(RUN.toBuilder().setName("b").build(), RUN), "the runs of a delta must be ordered");
+        Proto.Segment later = SEGMENT.toBuilder().setAfter(105).build();
+        accepted(push(SEGMENT, later));
+        refused(
+                push(later, SEGMENT),
+                "the runs of a delta must be ordered and must not overlap; a@1 (100, 105] follows");
+        refused(push(SEGMENT, SEGMENT), "the runs of a delta must be ordered and must not overlap");
+        refused(push(SEGMENT.toBuilder().setName("b").build(), SEGMENT), "the runs of a delta must be ordered");
     }
 
     @Test
@@ -384,13 +390,13 @@ class FrameLimitsTest {
         refused(group, "at byte 1 of 2: a group, which this format does not have");
     }
 
-    private static Proto.Envelope push(Proto.Run... runs) {
-        return push("t", runs);
+    private static Proto.Envelope push(Proto.Segment... segments) {
+        return push("t", segments);
     }
 
-    private static Proto.Envelope push(String topic, Proto.Run... runs) {
+    private static Proto.Envelope push(String topic, Proto.Segment... segments) {
         return Proto.Envelope.newBuilder()
-                .setPush(Proto.Push.newBuilder().setTopic(topic).addAllRuns(List.of(runs)))
+                .setPush(Proto.Push.newBuilder().setTopic(topic).addAllSegments(List.of(segments)))
                 .build();
     }
 

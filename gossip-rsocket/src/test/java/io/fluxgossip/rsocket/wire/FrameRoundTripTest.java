@@ -8,7 +8,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
@@ -60,8 +60,8 @@ class FrameRoundTripTest {
     }
 
     private static Frame proofWithRetired(String... names) {
-        List<Run> retired = Stream.of(names)
-                .map(name -> new Run(new NodeId(name, 1), 0, 5, List.of()))
+        List<Segment> retired = Stream.of(names)
+                .map(name -> new Segment(new NodeId(name, 1), 0, 5, List.of()))
                 .toList();
         return new Frame.Tell(new Message.Answer(List.of(new DigestResponse.Proof("t", Delta.EMPTY, retired))));
     }

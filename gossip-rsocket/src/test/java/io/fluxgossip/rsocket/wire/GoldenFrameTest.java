@@ -35,7 +35,7 @@ import io.fluxgossip.protocol.message.Message.StateSketchRequest;
 import io.fluxgossip.protocol.message.Message.StateSymbols;
 import io.fluxgossip.protocol.message.Message.Symbols;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.rsocket.wire.Frame.Challenge;
@@ -59,8 +59,8 @@ class GoldenFrameTest {
     private static final NodeId BOB = new NodeId("bob", 0);
     private static final Digest DIGEST = Digest.of(ANN, 0x0102030405060708L);
     private static final Delta DELTA = Delta.of(
-            new Run(ANN, 256, 600, List.of(entry("k", "v", 257, ANN), entry("d", null, 512, ANN))),
-            new Run(BOB, 0, 1, List.of(entry("", "", 1, BOB))));
+            new Segment(ANN, 256, 600, List.of(entry("k", "v", 257, ANN), entry("d", null, 512, ANN))),
+            new Segment(BOB, 0, 1, List.of(entry("", "", 1, BOB))));
 
     private static final PiggybackedUpdates MEMBER_UPDATES = new PiggybackedUpdates(
             0x0102030405060708L,
@@ -114,9 +114,9 @@ class GoldenFrameTest {
     void pushWithDormantTombstones() {
         List<DormantTombstone> deleted =
                 List.of(new DormantTombstone(0x0102030405060708L, 258), new DormantTombstone(-1, 600));
-        Run run = new Run(ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), deleted, 300);
+        Segment segment = new Segment(ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), deleted, 300);
         golden(
-                new Tell(new Push("t", Delta.of(run))),
+                new Tell(new Push("t", Delta.of(segment))),
                 "0a4e 0a0174 1249" + ANN_HEX + "2a08 0a016b 120176 1801"
                         + "3220 0807060504030201 0201000000000000 ffffffffffffffff 5802000000000000"
                         + "392c01000000000000");
@@ -124,20 +124,20 @@ class GoldenFrameTest {
 
     @Test
     void pushWithOversizedEntryOmitted() {
-        Run run = new Run(
+        Segment segment = new Segment(
                 ANN, 256, 600, List.of(entry("k", "v", 257, ANN)), List.of(), 0, List.of(258L), Dropped.NOTHING, 0, 0);
         golden(
-                new Tell(new Push("t", Delta.of(run))),
+                new Tell(new Push("t", Delta.of(segment))),
                 "0a2d 0a0174 1228" + ANN_HEX + "2a08 0a016b 120176 1801" + "4208 0201000000000000");
     }
 
     @Test
     void pushThatEndsWithinAStep() {
-        Run run = new Run(ANN, 256, 600, List.of(entry("k", "v", 257, ANN)))
+        Segment segment = new Segment(ANN, 256, 600, List.of(entry("k", "v", 257, ANN)))
                 .withHorizon(610)
                 .withLastStep(608);
         golden(
-                new Tell(new Push("t", Delta.of(run))),
+                new Tell(new Push("t", Delta.of(segment))),
                 "0a27 0a0174 1222" + ANN_HEX + "2a08 0a016b 120176 1801" + "580a 6003");
     }
 
@@ -325,7 +325,7 @@ class GoldenFrameTest {
     void aValueWithATimeToLive() {
         Entry entry = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(257, ANN), 300);
         golden(
-                new Tell(new Push("t", Delta.of(new Run(ANN, 256, 600, List.of(entry))))),
+                new Tell(new Push("t", Delta.of(new Segment(ANN, 256, 600, List.of(entry))))),
                 "0a26 0a0174 1221" + ANN_HEX + "2a0b 0a016b 120176 1801 20ac02");
     }
 

@@ -103,7 +103,9 @@ enum Kind {
                         any.delta(),
                         any.flag(),
                         any.flag() ? any.delta() : null,
-                        any.delta().runs().stream().map(run -> run.origin()).toList()));
+                        any.delta().segments().stream()
+                                .map(segment -> segment.origin())
+                                .toList()));
             case ANNOUNCE ->
                 new Tell(new Announce(
                         any.topic(),

@@ -15,7 +15,7 @@ import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.merge.WriterPresence;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.Push;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +67,8 @@ class MergedCellSizeTest {
 
     private static int sizeOf(String topic, Entry... entries) {
         long last = entries.length == 0 ? entry(new PendingWrite(KEY, KEY), 0).timestamp() : entries[0].timestamp();
-        Run run = new Run(WRITER, last - 1, last, List.of(entries));
-        return new FrameWriter(new Frame.Tell(new Push(topic, Delta.of(run)))).size();
+        Segment segment = new Segment(WRITER, last - 1, last, List.of(entries));
+        return new FrameWriter(new Frame.Tell(new Push(topic, Delta.of(segment)))).size();
     }
 
     @Test

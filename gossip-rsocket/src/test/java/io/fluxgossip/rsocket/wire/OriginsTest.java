@@ -8,7 +8,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
@@ -27,12 +27,12 @@ class OriginsTest {
     private NodeId originRead(String name, long generation) {
         NodeId origin = new NodeId(name, generation);
         Entry entry = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(5, origin));
-        Message.Push push = new Message.Push("t", Delta.of(new Run(origin, 4, 5, List.of(entry))), 0);
+        Message.Push push = new Message.Push("t", Delta.of(new Segment(origin, 4, 5, List.of(entry))), 0);
         ByteBuf frame = new FrameWriter(new Frame.Tell(push)).write(UnpooledByteBufAllocator.DEFAULT);
         try {
             Frame.Tell read = (Frame.Tell) FrameReader.read(frame, origins);
             Message.Push decoded = (Message.Push) read.message();
-            return decoded.delta().runs().get(0).entries().get(0).origin();
+            return decoded.delta().segments().get(0).entries().get(0).origin();
         } finally {
             frame.release();
         }

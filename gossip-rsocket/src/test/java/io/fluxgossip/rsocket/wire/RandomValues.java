@@ -24,7 +24,7 @@ import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Occupancy;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.message.Summary;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +102,8 @@ final class RandomValues {
 
     DigestResponse response() {
         return switch (random.nextInt(9)) {
-            case 8 -> new DigestResponse.Proof(topic(), delta(), delta().runs().reversed());
+            case 8 ->
+                new DigestResponse.Proof(topic(), delta(), delta().segments().reversed());
             case 7 -> new DigestResponse.Listed(topic(), key(), hashed(), state());
             case 6 -> new DigestResponse.Sketched(topic(), key(), smallNumber(), symbols(), state());
             case 5 -> new DigestResponse.Found(topic(), delta(), flag());
@@ -245,18 +246,18 @@ final class RandomValues {
     }
 
     Delta delta() {
-        List<Run> runs = new ArrayList<>();
+        List<Segment> segments = new ArrayList<>();
         for (NodeId origin : new TreeSet<>(list(this::origin))) {
-            Run run = run(origin, number());
-            runs.add(run);
+            Segment segment = segment(origin, number());
+            segments.add(segment);
             if (flag()) {
-                runs.add(run(origin, later(run.upTo())));
+                segments.add(segment(origin, later(segment.upTo())));
             }
         }
-        return new Delta(runs);
+        return new Delta(segments);
     }
 
-    private Run run(NodeId origin, long after) {
+    private Segment segment(NodeId origin, long after) {
         List<Entry> entries = new ArrayList<>();
         long last = after;
         for (int i = random.nextInt(FEW); i > 0 && last < Long.MAX_VALUE; i--) {
@@ -270,7 +271,7 @@ final class RandomValues {
                     flag() ? Entry.NONE_SEEN : random.nextInt(Integer.MAX_VALUE)));
         }
         long upTo = flag() ? last : later(last);
-        return new Run(
+        return new Segment(
                 origin,
                 after,
                 upTo,
@@ -297,7 +298,7 @@ final class RandomValues {
         if (flag() || ttl == 0) {
             return Lease.of(0, flag());
         }
-        return new Lease(ttl, flag() ? ttl : random.nextLong(ttl), flag(), /* orphaned= */ false);
+        return new Lease(ttl, flag() ? ttl : random.nextLong(ttl), flag(), /* hidden= */ false);
     }
 
     private List<DormantTombstone> deleted(long after, long upTo) {

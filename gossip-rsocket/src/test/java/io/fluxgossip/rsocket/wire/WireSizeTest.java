@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.WireSize;
 import org.junit.jupiter.api.Test;
 
@@ -15,23 +15,24 @@ class WireSizeTest {
 
     @Test
     void segmentPartsNeverExceedSizeEstimateOfCore() {
-        TestSeeds.each(5_000, random -> new RandomValues(random).delta().runs().forEach(WireSizeTest::check));
+        TestSeeds.each(
+                5_000, random -> new RandomValues(random).delta().segments().forEach(WireSizeTest::check));
     }
 
-    private static void check(Run run) {
+    private static void check(Segment segment) {
         FieldWriter counter = new FieldWriter();
-        counter.nested(FIELD, run, RunFormat::write);
+        counter.nested(FIELD, segment, SegmentFormat::write);
         int header = counter.size();
-        long last = run.after();
-        for (Entry entry : run.entries()) {
+        long last = segment.after();
+        for (Entry entry : segment.entries()) {
             int size = size(entry, entry.timestamp() - last);
             assertThat(size).isLessThanOrEqualTo(WireSize.entry(entry));
             header -= size;
             last = entry.timestamp();
         }
-        header -= WireSize.DORMANT_TOMBSTONE * run.deleted().size();
-        header -= WireSize.OVERSIZED * run.oversized().size();
-        assertThat(header).isLessThanOrEqualTo(WireSize.runHeader(run.origin()));
+        header -= WireSize.DORMANT_TOMBSTONE * segment.deleted().size();
+        header -= WireSize.OVERSIZED * segment.oversized().size();
+        assertThat(header).isLessThanOrEqualTo(WireSize.segmentHeader(segment.origin()));
     }
 
     private static int size(Entry entry, long step) {

@@ -41,7 +41,7 @@ enum Fault {
     /** Clocks are set by hours while nodes run. */
     LEAPS,
     /** A node starts again with an earlier clock, and has a lower generation than before. */
-    EARLIER_LIVES,
+    EARLIER_RUNS,
     /** Values have a time to live. */
     TIMES_TO_LIVE,
     /** Tombstones are purged after seconds. */

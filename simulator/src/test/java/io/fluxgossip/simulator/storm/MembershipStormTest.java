@@ -203,7 +203,7 @@ class MembershipStormTest {
             }
             Coverage.countIf(now.state() == MemberStatus.LEFT, Check.LEAVE_IS_FINAL);
             if (sameRun && before.state() == MemberStatus.LEFT) {
-                throw new AssertionError(node.id() + " saw a life after a goodbye: " + changed);
+                throw new AssertionError(node.id() + " saw a run after a goodbye: " + changed);
             }
         }
 

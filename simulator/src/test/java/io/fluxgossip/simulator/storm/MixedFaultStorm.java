@@ -129,7 +129,7 @@ public final class MixedFaultStorm implements LongConsumer {
         private void setUpNodes() {
             Detection detection = random.nextInt(4) == 0 ? Detection.heartbeats() : Detection.probing();
             simulation.membership(detection.every(INTERVAL).withForgetAfter(MEMBERS_REMEMBERED));
-            if (faults.contains(Fault.EARLIER_LIVES)) {
+            if (faults.contains(Fault.EARLIER_RUNS)) {
                 simulation.generationsByClocks();
             }
             simulation.tune(this::tuned);
@@ -164,7 +164,7 @@ public final class MixedFaultStorm implements LongConsumer {
 
         String setting() {
             return faults + ", " + maxNodes + " nodes, " + steps + " steps, " + topics + ", "
-                    + observer.nodesById().size() + " lives, at " + simulation.time();
+                    + observer.nodesById().size() + " runs, at " + simulation.time();
         }
 
         long run() {
@@ -211,7 +211,7 @@ public final class MixedFaultStorm implements LongConsumer {
                 case LATE_TOPICS -> open(someNode(), someTopic());
                 case CLOSINGS -> close(someNode(), someTopic());
                 case SWITCHES -> switchMode();
-                case SKEW, EARLIER_LIVES, TIMES_TO_LIVE, SHORT_MEMORY, FEW_TOMBSTONES, FULL_TOPICS, CHURN -> write();
+                case SKEW, EARLIER_RUNS, TIMES_TO_LIVE, SHORT_MEMORY, FEW_TOMBSTONES, FULL_TOPICS, CHURN -> write();
             }
         }
 

@@ -7,13 +7,13 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write follows all that its node has received. With a lower version, the other nodes would discard it. */
-class RunApplierTest {
+class SegmentApplierTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -21,9 +21,9 @@ class RunApplierTest {
         TwoCores cores = new TwoCores();
         Bytes key = Bytes.utf8("k");
         long ahead = (TwoCores.NOW + TwoCores.SECOND) << Version.COUNTER_BITS;
-        Run received = isDormantDelete
-                ? new Run(cores.a, 0, ahead, List.of(), List.of(new DormantTombstone(key.longHash(), ahead)), 0)
-                : TwoCores.run(cores.a, 0, ahead, "k");
+        Segment received = isDormantDelete
+                ? new Segment(cores.a, 0, ahead, List.of(), List.of(new DormantTombstone(key.longHash(), ahead)), 0)
+                : TwoCores.segment(cores.a, 0, ahead, "k");
         cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, received));
 
         Entry written = cores.coreB

@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
  * @param lastStep the end of the origin's last step up to the horizon; 0 if it has taken none. A receiver that lacks
  *     that step merges the segment only together with all others up to the horizon
  */
-public record Run(
+public record Segment(
         NodeId origin,
         long after,
         long upTo,
@@ -49,7 +49,7 @@ public record Run(
         long horizon,
         long lastStep) {
 
-    public Run {
+    public Segment {
         Objects.requireNonNull(origin, "origin");
         entries = List.copyOf(entries);
         deleted = List.copyOf(deleted);
@@ -57,7 +57,8 @@ public record Run(
         horizon = Math.max(horizon, upTo);
         lastStep = Math.min(lastStep, horizon);
         if (after < 0 || upTo < after) {
-            throw new IllegalArgumentException("a run must have 0 <= after <= upTo, was (" + after + ", " + upTo + "]");
+            throw new IllegalArgumentException(
+                    "a segment must have 0 <= after <= upTo, was (" + after + ", " + upTo + "]");
         }
         if (lastStep < 0) {
             throw new IllegalArgumentException("lastStep must be 0 or more, was " + lastStep);
@@ -70,7 +71,7 @@ public record Run(
             Entry entry = entries.get(i);
             if (!entry.origin().equals(origin) || entry.timestamp() <= previous || entry.timestamp() > upTo) {
                 throw new IllegalArgumentException("entry " + entry.version() + " cannot follow " + previous
-                        + " in the run (" + after + ", " + upTo + "] of " + origin);
+                        + " in the segment (" + after + ", " + upTo + "] of " + origin);
             }
             previous = entry.timestamp();
         }
@@ -79,7 +80,7 @@ public record Run(
             DormantTombstone tombstone = deleted.get(i);
             if (tombstone.timestamp() <= previous || tombstone.timestamp() > upTo) {
                 throw new IllegalArgumentException("a delete at " + tombstone.timestamp() + " cannot follow " + previous
-                        + " in the run (" + after + ", " + upTo + "] of " + origin);
+                        + " in the segment (" + after + ", " + upTo + "] of " + origin);
             }
             previous = tombstone.timestamp();
         }
@@ -88,14 +89,14 @@ public record Run(
             long timestamp = oversized.get(i);
             if (timestamp <= previous || timestamp > upTo) {
                 throw new IllegalArgumentException("an entry at " + timestamp + " cannot follow " + previous
-                        + " in the run (" + after + ", " + upTo + "] of " + origin);
+                        + " in the segment (" + after + ", " + upTo + "] of " + origin);
             }
             previous = timestamp;
         }
     }
 
     /** Creates a segment without oversized entries, dropped values and steps. */
-    public Run(
+    public Segment(
             NodeId origin,
             long after,
             long upTo,
@@ -106,7 +107,7 @@ public record Run(
     }
 
     /** Creates a segment without dormant tombstones, purged deletes and oversized entries. */
-    public Run(NodeId origin, long after, long upTo, List<Entry> entries) {
+    public Segment(NodeId origin, long after, long upTo, List<Entry> entries) {
         this(origin, after, upTo, entries, List.of(), 0);
     }
 
@@ -117,9 +118,9 @@ public record Run(
      * @param write the hash of the key and the timestamp of the write to drop
      * @param gcWatermark at least the timestamp of the write, by which {@link #isEnd} recognizes such a segment
      */
-    public static Run end(NodeId origin, DormantTombstone write, long gcWatermark) {
+    public static Segment end(NodeId origin, DormantTombstone write, long gcWatermark) {
         long timestamp = write.timestamp();
-        return new Run(origin, timestamp - 1, timestamp, List.of(), List.of(write), gcWatermark);
+        return new Segment(origin, timestamp - 1, timestamp, List.of(), List.of(write), gcWatermark);
     }
 
     /** Whether this segment orders the receiver to drop a write; see {@link #end}. */
@@ -128,12 +129,12 @@ public record Run(
     }
 
     /** Returns a copy whose {@link #gcWatermark} is 0, for sending a single write outside of its history. */
-    public Run alone() {
-        return new Run(origin, after, upTo, entries, deleted, 0, oversized, dropped, horizon, lastStep);
+    public Segment alone() {
+        return new Segment(origin, after, upTo, entries, deleted, 0, oversized, dropped, horizon, lastStep);
     }
 
     /** Returns a copy in which the tombstones of deletes are dormant. */
-    public Run withoutDeletedKeys() {
+    public Segment withoutDeletedKeys() {
         List<Entry> kept = new ArrayList<>();
         List<DormantTombstone> dormant = new ArrayList<>(deleted);
         for (Entry entry : entries) {
@@ -144,31 +145,33 @@ public record Run(
             }
         }
         dormant.sort(Comparator.comparingLong(DormantTombstone::timestamp));
-        return new Run(origin, after, upTo, kept, dormant, gcWatermark, oversized, dropped, horizon, lastStep);
+        return new Segment(origin, after, upTo, kept, dormant, gcWatermark, oversized, dropped, horizon, lastStep);
     }
 
     /** Returns a copy that has another {@link #horizon}. */
-    public Run withHorizon(long timestamp) {
+    public Segment withHorizon(long timestamp) {
         return horizon == timestamp
                 ? this
-                : new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, dropped, timestamp, lastStep);
+                : new Segment(
+                        origin, after, upTo, entries, deleted, gcWatermark, oversized, dropped, timestamp, lastStep);
     }
 
     /** Returns a copy that has another {@link #lastStep}. */
-    public Run withLastStep(long timestamp) {
+    public Segment withLastStep(long timestamp) {
         return lastStep == timestamp
                 ? this
-                : new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, dropped, horizon, timestamp);
+                : new Segment(
+                        origin, after, upTo, entries, deleted, gcWatermark, oversized, dropped, horizon, timestamp);
     }
 
     /** Returns a copy in which each write counts as a step, as it does in an ordered topic. */
-    public Run ordered() {
+    public Segment ordered() {
         return withLastStep(horizon);
     }
 
     /** Returns a copy that has another {@link #dropped}. */
-    public Run withDropped(Dropped values) {
-        return new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, values, horizon, lastStep);
+    public Segment withDropped(Dropped values) {
+        return new Segment(origin, after, upTo, entries, deleted, gcWatermark, oversized, values, horizon, lastStep);
     }
 
     public boolean hasDroppedValues() {
@@ -186,24 +189,24 @@ public record Run(
     }
 
     /** Converts the remaining lifetimes in a received segment to times of expiry; see {@link Entry#heldAt}. */
-    Run withExpiryTimes(long nowMillis) {
+    Segment withExpiryTimes(long nowMillis) {
         return mapLeases(entry -> entry.heldAt(nowMillis));
     }
 
     /** Converts the times of expiry to remaining lifetimes, for sending; see {@link Entry#toldAt}. */
-    Run withRemainingLifetimes(long nowMillis) {
+    Segment withRemainingLifetimes(long nowMillis) {
         return mapLeases(entry -> entry.toldAt(nowMillis));
     }
 
     /** Returns a copy in which owned values are hidden from readers, for a node that considers the origin gone. */
-    public Run orphaned() {
-        return mapLeases(entry -> entry.isOwned() ? entry.orphaned(true) : entry);
+    public Segment hidden() {
+        return mapLeases(entry -> entry.isOwned() ? entry.hidden(true) : entry);
     }
 
     /** Returns a copy with converted entries; this segment itself if no entry has a lease to convert. */
-    private Run mapLeases(UnaryOperator<Entry> conversion) {
+    private Segment mapLeases(UnaryOperator<Entry> conversion) {
         return hasLeases()
-                ? new Run(
+                ? new Segment(
                         origin,
                         after,
                         upTo,

@@ -19,7 +19,7 @@ import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.MergeResult;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Applies the segments that a peer has sent, in a push, an answer or a stream, and does what follows from them: it
  * reports the changes to subscribers, lets the push strategy forward them, requests gaps, and reports refusals.
  */
-public final class RunApplier {
+public final class SegmentApplier {
 
     private final CoreContext context;
     private final HybridClock clock;
@@ -60,7 +60,7 @@ public final class RunApplier {
         MAY_HAVE_GAPS
     }
 
-    public RunApplier(
+    public SegmentApplier(
             CoreContext context,
             HybridClock clock,
             Membership membership,
@@ -81,7 +81,7 @@ public final class RunApplier {
     }
 
     /** Applies the entries of an answer or a stream, and returns the segments that contained nothing new. */
-    List<Run> applyRequested(OpenTopic topic, Delta delta, Coverage coverage, NodeId peer) {
+    List<Segment> applyRequested(OpenTopic topic, Delta delta, Coverage coverage, NodeId peer) {
         return apply(topic, delta, coverage, 0, peer, /* isConnected= */ true);
     }
 
@@ -90,7 +90,7 @@ public final class RunApplier {
      *
      * @param isConnected whether the connection to the peer is still open
      */
-    List<Run> applyPush(OpenTopic topic, Message.Push push, NodeId peer, boolean isConnected) {
+    List<Segment> applyPush(OpenTopic topic, Message.Push push, NodeId peer, boolean isConnected) {
         Coverage coverage = push.isForRelay() ? Coverage.PUSHED_TO_RELAY : Coverage.PUSHED;
         return apply(topic, push.delta(), coverage, push.hops(), peer, isConnected);
     }
@@ -100,7 +100,7 @@ public final class RunApplier {
      *
      * @param hops the number of connections that a push has travelled; 0 if that is unknown
      */
-    private List<Run> apply(
+    private List<Segment> apply(
             OpenTopic topic, Delta delta, Coverage coverage, int hops, NodeId peer, boolean isConnected) {
         boolean isPushed = coverage == Coverage.PUSHED || coverage == Coverage.PUSHED_TO_RELAY;
         if (!topic.mayWrite(peer) && !delta.isEmpty()) {
@@ -108,17 +108,17 @@ public final class RunApplier {
             if (isPushed || !delta.origins().stream().allMatch(topic::mayWrite)) {
                 context.deny(peer, "write to topic '" + topic.name() + "'");
             }
-            return delta.runs();
+            return delta.segments();
         }
-        List<Run> accepted = membership
+        List<Segment> accepted = membership
                 .roleOf(peer)
-                .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
-        List<Run> arrived =
-                topic.isOrdered() ? accepted.stream().map(Run::ordered).toList() : accepted;
+                .accepted(peer, delta.heldAt(context.leaseMillis()).segments());
+        List<Segment> arrived =
+                topic.isOrdered() ? accepted.stream().map(Segment::ordered).toList() : accepted;
         boolean isBulk = !isPushed && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
         Arrival arrival = new Arrival(topic, arrived, coverage, hops, peer, isConnected, isBulk);
         if (needsStaging(topic, arrived)) {
-            List<Run> released = arrival.stage();
+            List<Segment> released = arrival.stage();
             topic.replica().runAsStep(() -> arrival.merge(released));
         } else {
             arrival.merge(arrived);
@@ -126,7 +126,7 @@ public final class RunApplier {
         return arrival.duplicates;
     }
 
-    private static boolean needsStaging(OpenTopic topic, List<Run> arrived) {
+    private static boolean needsStaging(OpenTopic topic, List<Segment> arrived) {
         for (int i = 0; i < arrived.size(); i++) {
             if (topic.replica().needsStaging(arrived.get(i))) {
                 return true;
@@ -162,7 +162,7 @@ public final class RunApplier {
     /** The segments of one message or slice, and how they have reached this node. */
     private final class Arrival {
         private final OpenTopic topic;
-        private final List<Run> arrived;
+        private final List<Segment> arrived;
         private final Coverage coverage;
         private final int hops;
         private final NodeId peer;
@@ -170,11 +170,11 @@ public final class RunApplier {
         private final boolean isBulk;
 
         /** The segments that contained nothing new. */
-        final List<Run> duplicates = new ArrayList<>();
+        final List<Segment> duplicates = new ArrayList<>();
 
         Arrival(
                 OpenTopic topic,
-                List<Run> arrived,
+                List<Segment> arrived,
                 Coverage coverage,
                 int hops,
                 NodeId peer,
@@ -190,36 +190,39 @@ public final class RunApplier {
         }
 
         /** Returns the segments to merge at once, and requests the gaps before those that have to wait. */
-        List<Run> stage() {
-            List<Run> released = new ArrayList<>();
-            for (Run run : arrived) {
-                long known = topic.replica().knownUpTo(run.origin());
-                List<Run> whole = topic.replica().stage(run);
+        List<Segment> stage() {
+            List<Segment> released = new ArrayList<>();
+            for (Segment segment : arrived) {
+                long known = topic.replica().knownUpTo(segment.origin());
+                List<Segment> whole = topic.replica().stage(segment);
                 if (needsSlices(whole)) {
                     addSlices(whole);
                 } else if (!whole.isEmpty()) {
                     released.addAll(whole);
-                } else if (run.upTo() <= known) {
-                    duplicates.add(run);
-                } else if (run.after() > known && coverage != Coverage.MAY_HAVE_GAPS) {
+                } else if (segment.upTo() <= known) {
+                    duplicates.add(segment);
+                } else if (segment.after() > known && coverage != Coverage.MAY_HAVE_GAPS) {
                     context.count(Counter.GAPS, 1);
-                    syncs.pullMissing(peer, topic, run.origin(), run.after());
+                    syncs.pullMissing(peer, topic, segment.origin(), segment.after());
                 }
             }
             return released;
         }
 
         /** A ready topic merges as much as the largest step at once, since its readers may look keys up one by one. */
-        private boolean needsSlices(List<Run> whole) {
+        private boolean needsSlices(List<Segment> whole) {
             int maxAtOnce =
                     topic.state() == TopicState.READY ? StagedSegments.MAX_STEP_WRITES : SlicedMerge.SLICE_WRITES;
             return !whole.isEmpty()
                     && (topic.replica().slices().contains(whole.getFirst().origin())
                             || (whole.size() > 1
-                                    && whole.stream().mapToInt(Run::writeCount).sum() > maxAtOnce));
+                                    && whole.stream()
+                                                    .mapToInt(Segment::writeCount)
+                                                    .sum()
+                                            > maxAtOnce));
         }
 
-        private void addSlices(List<Run> whole) {
+        private void addSlices(List<Segment> whole) {
             SlicedMerge slices = topic.replica().slices();
             if (!slices.isRunning()) {
                 context.arm(Timer.of(Timer.Kind.SLICE, topic.name()), 0);
@@ -229,50 +232,51 @@ public final class RunApplier {
 
         /** Merges these segments or others that they have released, and commits the changes. */
         @SuppressWarnings("ReferenceEquality") // only asks whether the segments have passed the stage
-        void merge(List<Run> runs) {
-            List<Update> updates = new ArrayList<>(entryCountOf(runs));
+        void merge(List<Segment> segments) {
+            List<Update> updates = new ArrayList<>(entryCountOf(segments));
             @Nullable NodeId from = isConnected ? peer : null;
-            topic.fullTopicPolicy().makeRoomFor(runs);
+            topic.fullTopicPolicy().makeRoomFor(segments);
             boolean hasNewData = false;
-            for (int i = 0; i < runs.size(); i++) {
-                Run received = runs.get(i);
-                Run run = received.hasLeases() ? topic.withLeasesChecked(received) : received;
+            for (int i = 0; i < segments.size(); i++) {
+                Segment received = segments.get(i);
+                Segment segment = received.hasLeases() ? topic.withLeasesChecked(received) : received;
                 // A segment that was staged may be from another peer.
-                boolean isOfPeer = runs == arrived || isAmong(arrived, received);
-                long peerWatermark = coverage != Coverage.MAY_HAVE_GAPS ? upToOf(run, isOfPeer, arrived) : 0;
-                MergeResult outcome = topic.replica().apply(run, context.maxTimestamp(), updates);
-                proofs.onMerged(topic, run, outcome);
-                if (run.hasDroppedValues()) {
+                boolean isOfPeer = segments == arrived || isAmong(arrived, received);
+                long peerWatermark = coverage != Coverage.MAY_HAVE_GAPS ? upToOf(segment, isOfPeer, arrived) : 0;
+                MergeResult outcome = topic.replica().apply(segment, context.maxTimestamp(), updates);
+                proofs.onMerged(topic, segment, outcome);
+                if (segment.hasDroppedValues()) {
                     topic.droppedValues().scheduleIfDue();
                 }
                 if (outcome.hasNewData()) {
                     hasNewData = true;
                 } else if (isOfPeer) {
-                    duplicates.add(run);
+                    duplicates.add(segment);
                 }
                 context.count(Counter.ENTRIES_APPLIED, outcome.applied());
                 context.count(Counter.ENTRIES_DUPLICATE, outcome.duplicates());
-                context.count(Counter.ENTRIES_PURGED, run.isEnd() ? outcome.applied() : 0);
-                advanceClock(run);
+                context.count(Counter.ENTRIES_PURGED, segment.isEnd() ? outcome.applied() : 0);
+                advanceClock(segment);
                 if (isConnected && !outcome.purgedWrites().isEmpty() && !context.isObserver()) {
-                    notifyOfPurged(peer, topic, run.origin(), outcome.purgedWrites());
+                    notifyOfPurged(peer, topic, segment.origin(), outcome.purgedWrites());
                 }
                 Way way = switch (coverage) {
                     case PUSHED -> Way.PUSHED;
                     case PUSHED_TO_RELAY -> Way.PUSHED_TO_RELAY;
-                    case FETCHED, MAY_HAVE_GAPS -> isCatchUp(topic, run, outcome, isBulk) ? Way.CAUGHT_UP : Way.FETCHED;
+                    case FETCHED, MAY_HAVE_GAPS ->
+                        isCatchUp(topic, segment, outcome, isBulk) ? Way.CAUGHT_UP : Way.FETCHED;
                 };
                 pushScheduler.onSegmentReceived(
                         topic,
-                        run.origin(),
+                        segment.origin(),
                         outcome.watermarkBefore(),
                         outcome.applied(),
                         new RunSource(from, peerWatermark, hops, way));
                 if (outcome.refusal() != MergeResult.Refusal.NONE) {
-                    reportRefusal(peer, topic, run, outcome);
+                    reportRefusal(peer, topic, segment, outcome);
                 } else if (outcome.hasGap() && coverage != Coverage.MAY_HAVE_GAPS) {
                     context.count(Counter.GAPS, 1);
-                    syncs.pullMissing(peer, topic, run.origin(), run.after());
+                    syncs.pullMissing(peer, topic, segment.origin(), segment.after());
                 }
             }
             reportUpdates(topic, updates);
@@ -283,21 +287,21 @@ public final class RunApplier {
         }
     }
 
-    private static int entryCountOf(List<Run> runs) {
+    private static int entryCountOf(List<Segment> segments) {
         int count = 0;
-        for (int i = 0; i < runs.size(); i++) {
-            count += runs.get(i).entries().size();
+        for (int i = 0; i < segments.size(); i++) {
+            count += segments.get(i).entries().size();
         }
         return count;
     }
 
     /** Returns how much of a merged segment the sender of these segments is known to hold. */
-    private static long upToOf(Run merged, boolean isOfPeer, List<Run> arrived) {
+    private static long upToOf(Segment merged, boolean isOfPeer, List<Segment> arrived) {
         return isOfPeer
                 ? merged.upTo()
                 : arrived.stream()
-                        .filter(run -> run.origin().equals(merged.origin()))
-                        .mapToLong(Run::upTo)
+                        .filter(segment -> segment.origin().equals(merged.origin()))
+                        .mapToLong(Segment::upTo)
                         .max()
                         .orElse(0);
     }
@@ -306,12 +310,12 @@ public final class RunApplier {
      * Returns whether the neighbours probably hold a fetched segment: it is the old beginning of a history, or bulk
      * that is old or has come over a full line. The repair of a recent loss is needed further down too.
      */
-    private boolean isCatchUp(OpenTopic topic, Run run, MergeResult outcome, boolean isBulk) {
+    private boolean isCatchUp(OpenTopic topic, Segment segment, MergeResult outcome, boolean isBulk) {
         boolean isOld = !topic.pushDelay()
                 .isRecent(
-                        run.entries().isEmpty()
-                                ? run.upTo()
-                                : run.entries().getFirst().timestamp());
+                        segment.entries().isEmpty()
+                                ? segment.upTo()
+                                : segment.entries().getFirst().timestamp());
         if (!topic.switches().requestsMissing() || !(isOld || syncs.sources().isAnyConnectionBusy())) {
             return false;
         }
@@ -319,14 +323,14 @@ public final class RunApplier {
                 || isBulk
                 || topic.replica()
                         .deltaBuilder()
-                        .hasBytesAfter(Digest.of(run.origin(), outcome.watermarkBefore()), PushQueue.BULK_BYTES);
+                        .hasBytesAfter(Digest.of(segment.origin(), outcome.watermarkBefore()), PushQueue.BULK_BYTES);
     }
 
     /** Notifies a peer that it has sent writes whose deletes are purged here, so that it removes them too. */
     private void notifyOfPurged(NodeId peer, OpenTopic topic, NodeId origin, List<DormantTombstone> purged) {
         long gcWatermark = topic.replica().gcWatermark();
-        Map<Long, Run> ends = new TreeMap<>(); // A faulty peer may have used one timestamp twice.
-        purged.forEach(write -> ends.put(write.timestamp(), Run.end(origin, write, gcWatermark)));
+        Map<Long, Segment> ends = new TreeMap<>(); // A faulty peer may have used one timestamp twice.
+        purged.forEach(write -> ends.put(write.timestamp(), Segment.end(origin, write, gcWatermark)));
         pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(ends.values()))));
     }
 
@@ -340,8 +344,8 @@ public final class RunApplier {
     }
 
     /** Advances the clock beyond the received timestamps, except for those that are too far in the future. */
-    private void advanceClock(Run run) {
-        List<Entry> entries = run.entries();
+    private void advanceClock(Segment segment) {
+        List<Entry> entries = segment.entries();
         int last = entries.size() - 1;
         while (last >= 0 && entries.get(last).timestamp() > context.maxTimestamp()) {
             last--;
@@ -349,24 +353,24 @@ public final class RunApplier {
         if (last >= 0) {
             clock.observe(entries.get(last).timestamp());
         }
-        for (DormantTombstone tombstone : run.deleted()) {
+        for (DormantTombstone tombstone : segment.deleted()) {
             clock.observe(Math.min(tombstone.timestamp(), context.maxTimestamp()));
         }
     }
 
-    private void reportRefusal(NodeId peer, OpenTopic topic, Run run, MergeResult outcome) {
+    private void reportRefusal(NodeId peer, OpenTopic topic, Segment segment, MergeResult outcome) {
         context.count(Counter.RUNS_REFUSED, 1);
         if (outcome.refusal() == MergeResult.Refusal.OWN_HISTORY) {
             clock.recordClaim();
             context.defer(FollowUp.CLOCK);
         }
-        String segment = "from " + peer + " in topic '" + topic.name() + "': " + run.range();
+        String source = "from " + peer + " in topic '" + topic.name() + "': " + segment.range();
         String reason = outcome.refusal().reason(topic.replica().capacity());
-        context.add(new Effect.Refused(segment + " was partly refused: " + reason));
+        context.add(new Effect.Refused(source + " was partly refused: " + reason));
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal segment may have come from another peer
-    private static boolean isAmong(List<Run> runs, Run run) {
-        return runs.stream().anyMatch(one -> one == run);
+    private static boolean isAmong(List<Segment> segments, Segment segment) {
+        return segments.stream().anyMatch(one -> one == segment);
     }
 }

@@ -5,15 +5,15 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Dropped;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes a segment ({@link Run}) in protobuf: an origin, a range of timestamps in its history, and its
+ * Encodes and decodes a segment ({@link Segment}) in protobuf: an origin, a range of timestamps in its history, and its
  * current entries in that range. Each entry stores only the difference to the timestamp of the previous one.
  */
-final class RunFormat {
+final class SegmentFormat {
 
     private static final int NAME = 1 << Tags.SHIFT | Tags.LENGTH;
     private static final int GENERATION = 2 << Tags.SHIFT | Tags.VARINT;
@@ -44,37 +44,37 @@ final class RunFormat {
     /** The horizon minus the end of the last step, plus 1; {@code since_step} in the proto file. 0 for no step. */
     private static final int SINCE_STEP = 12 << Tags.SHIFT | Tags.VARINT;
 
-    private RunFormat() {}
+    private SegmentFormat() {}
 
     /** Writes the segments of a delta as a repeated field with this tag. */
     static void writeAll(int tag, Delta delta, FieldWriter out) {
-        for (Run run : delta.runs()) {
-            out.nested(tag, run, RunFormat::write);
+        for (Segment segment : delta.segments()) {
+            out.nested(tag, segment, SegmentFormat::write);
         }
     }
 
-    static void write(Run run, FieldWriter out) {
-        out.text(NAME, run.origin().name())
-                .number(GENERATION, run.origin().generation())
-                .fixed64(AFTER, run.after())
-                .number(SPAN, run.upTo() - run.after());
-        long previousTimestamp = run.after();
-        for (Entry entry : run.entries()) {
+    static void write(Segment segment, FieldWriter out) {
+        out.text(NAME, segment.origin().name())
+                .number(GENERATION, segment.origin().generation())
+                .fixed64(AFTER, segment.after())
+                .number(SPAN, segment.upTo() - segment.after());
+        long previousTimestamp = segment.after();
+        for (Entry entry : segment.entries()) {
             long timestamp = entry.timestamp();
             out.nested(ENTRIES, entry, timestamp - previousTimestamp, EntryFormat::write);
             previousTimestamp = timestamp;
         }
-        if (!run.deleted().isEmpty()) {
-            writeDeleted(run.deleted(), out);
+        if (!segment.deleted().isEmpty()) {
+            writeDeleted(segment.deleted(), out);
         }
-        out.fixed64(GC_WATERMARK, run.gcWatermark());
-        if (!run.oversized().isEmpty()) {
-            out.bytes(OVERSIZED, PackedNumbers.of(run.oversized()).bytes());
+        out.fixed64(GC_WATERMARK, segment.gcWatermark());
+        if (!segment.oversized().isEmpty()) {
+            out.bytes(OVERSIZED, PackedNumbers.of(segment.oversized()).bytes());
         }
-        out.flag(HAS_DROPPED_VALUES, run.hasDroppedValues());
-        out.flag(HAS_DROPPED_EXPIRING, run.dropped() == Dropped.EXPIRING);
-        out.number(REST, run.horizon() - run.upTo());
-        out.number(SINCE_STEP, run.lastStep() == 0 ? 0 : run.horizon() - run.lastStep() + 1);
+        out.flag(HAS_DROPPED_VALUES, segment.hasDroppedValues());
+        out.flag(HAS_DROPPED_EXPIRING, segment.dropped() == Dropped.EXPIRING);
+        out.number(REST, segment.horizon() - segment.upTo());
+        out.number(SINCE_STEP, segment.lastStep() == 0 ? 0 : segment.horizon() - segment.lastStep() + 1);
     }
 
     /** Writes the deletes as one field, with a pair of key hash and timestamp for each. */
@@ -99,7 +99,7 @@ final class RunFormat {
      * Reads a segment in two passes. The first pass only counts the entries and skips them, since they need the origin
      * and the start of the range, and these fields may follow them.
      */
-    static Run read(FieldReader in) {
+    static Segment read(FieldReader in) {
         String name = null;
         long generation = 0;
         long after = 0;
@@ -117,8 +117,8 @@ final class RunFormat {
             switch (tag) {
                 case NAME -> name = in.name("name of an origin", NodeId.MAX_NAME_BYTES);
                 case GENERATION -> generation = in.number("generation of an origin");
-                case AFTER -> after = in.timestamp("beginning of a run");
-                case SPAN -> span = in.number("length of a run");
+                case AFTER -> after = in.timestamp("beginning of a segment");
+                case SPAN -> span = in.number("length of a segment");
                 case ENTRIES -> {
                     if (entryCount == 0) {
                         firstEntryPosition = in.position();
@@ -127,7 +127,7 @@ final class RunFormat {
                     in.skip(tag);
                 }
                 case DELETED -> deleted = readDeleted(in);
-                case GC_WATERMARK -> gcWatermark = in.timestamp("GC watermark of a run");
+                case GC_WATERMARK -> gcWatermark = in.timestamp("GC watermark of a segment");
                 case OVERSIZED -> oversized = PackedNumbers.readWords("entries that are too large", in);
                 case HAS_DROPPED_VALUES -> hasDroppedValues = in.flag();
                 case HAS_DROPPED_EXPIRING -> hasDroppedExpiring = in.flag();
@@ -137,15 +137,15 @@ final class RunFormat {
             }
         }
         NodeId origin = in.origin(in.required("name of an origin", name), generation);
-        long upTo = in.checkedSum("end of a run", after, span);
-        long horizon = in.checkedSum("horizon of a run", upTo, rest);
+        long upTo = in.checkedSum("end of a segment", after, span);
+        long horizon = in.checkedSum("horizon of a segment", upTo, rest);
         List<Entry> entries = new ArrayList<>(entryCount);
         if (entryCount > 0) {
             in.seek(firstEntryPosition);
             readEntries(after, origin, in, entries);
         }
         Dropped dropped = droppedOf(hasDroppedValues, hasDroppedExpiring);
-        return new Run(
+        return new Segment(
                 origin,
                 after,
                 upTo,

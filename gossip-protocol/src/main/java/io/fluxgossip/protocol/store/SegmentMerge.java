@@ -6,7 +6,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.HashedWrite;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.MergeResult.Refusal;
 import io.fluxgossip.protocol.table.EntryTable;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges received segments ({@link Run}) into a {@link Replica}.
+ * Merges received segments into a {@link Replica}.
  *
  * <p>Invariant: each key has the write with the highest version that this replica has accepted, in whichever order and
  * however often segments arrive.
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * report of a purged write is an {@linkplain Run#end end segment}, which names that write in the form of a dormant
  * tombstone. The <i>GC watermark</i> is the timestamp up to which tombstones may have been purged.
  */
-final class RunMerge {
+final class SegmentMerge {
 
     /** An end segment with this write removes nothing, and only passes the GC watermark on. */
     private static final DormantTombstone NO_WRITE = new DormantTombstone(HashedWrite.UNKNOWN_KEY, 1);
@@ -49,7 +49,7 @@ final class RunMerge {
     /** Whether this is an event topic, in which each key is written once, and removed without a trace on expiry. */
     private final boolean holdsEvents;
 
-    RunMerge(KeyIndex keyIndex, Capacity capacity, boolean holdsEvents) {
+    SegmentMerge(KeyIndex keyIndex, Capacity capacity, boolean holdsEvents) {
         this.keyIndex = keyIndex;
         this.capacity = capacity;
         this.holdsEvents = holdsEvents;
@@ -63,14 +63,14 @@ final class RunMerge {
      * @param maxTimestamp the highest timestamp that is not too far in the future; the segment is cut off there
      * @param updates the list to which the resulting changes are added
      */
-    MergeResult merge(Run segment, boolean recognizesDeleted, long maxTimestamp, List<Update> updates) {
-        return new SegmentMerge(segment, recognizesDeleted, maxTimestamp, updates).merge();
+    MergeResult merge(Segment segment, boolean recognizesDeleted, long maxTimestamp, List<Update> updates) {
+        return new Pass(segment, recognizesDeleted, maxTimestamp, updates).merge();
     }
 
     /** The merge of one segment, with the counts and lists that become its result. */
-    private final class SegmentMerge {
+    private final class Pass {
         private final History history;
-        private final Run segment;
+        private final Segment segment;
         private final boolean recognizesDeleted;
         private final long maxTimestamp;
         private final List<Update> updates;
@@ -88,7 +88,7 @@ final class RunMerge {
          */
         private List<DormantTombstone> purgedWrites = List.of();
 
-        SegmentMerge(Run segment, boolean recognizesDeleted, long maxTimestamp, List<Update> updates) {
+        Pass(Segment segment, boolean recognizesDeleted, long maxTimestamp, List<Update> updates) {
             this.recognizesDeleted = recognizesDeleted;
             this.history = keyIndex.histories().getOrCreate(segment.origin());
             this.segment = segment;
@@ -206,7 +206,7 @@ final class RunMerge {
             }
             Entry toStore = entry;
             if (isHiddenWithoutRoom(entry)) {
-                toStore = entry.over();
+                toStore = entry.expired();
                 history.markDropped(entry.timestamp(), Dropped.of(entry));
             }
             Refusal refusal = refusalOf(toStore);
@@ -383,7 +383,7 @@ final class RunMerge {
      * @param maxTimestamp the highest timestamp that is not too far in the future
      * @param updates the list to which the resulting changes are added
      */
-    MergeResult mergeOwn(Run segment, long maxTimestamp, List<Update> updates) {
+    MergeResult mergeOwn(Segment segment, long maxTimestamp, List<Update> updates) {
         History own = keyIndex.histories().getOrCreate(segment.origin());
         long watermark = own.watermark();
         if (holdsEvents) {

@@ -16,7 +16,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Dropped;
-import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.MergeResult.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A replica that has purged tombstones recognizes deleted writes when it receives them again. */
-class RunMergeTest {
+class SegmentMergeTest {
 
     private static final NodeId SELF = new NodeId("self", 1);
     private static final NodeId X = new NodeId("x", 1);
@@ -45,8 +45,8 @@ class RunMergeTest {
         replica.setMembers(_ -> originsArePresent);
     }
 
-    private MergeResult receive(Run run) {
-        return replica.apply(run, Long.MAX_VALUE, new ArrayList<>());
+    private MergeResult receive(Segment segment) {
+        return replica.apply(segment, Long.MAX_VALUE, new ArrayList<>());
     }
 
     /**
@@ -54,7 +54,7 @@ class RunMergeTest {
      */
     private void purge() {
 
-        receive(new Run(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
+        receive(new Segment(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
     }
 
     private static Entry write(long timestamp, @Nullable Bytes value) {
@@ -62,7 +62,7 @@ class RunMergeTest {
     }
 
     private MergeResult receiveWriteAt(long timestamp) {
-        return receive(new Run(X, timestamp - 1, timestamp, List.of(write(timestamp, Bytes.EMPTY))));
+        return receive(new Segment(X, timestamp - 1, timestamp, List.of(write(timestamp, Bytes.EMPTY))));
     }
 
     private static DormantTombstone hashed(long timestamp) {
@@ -82,11 +82,11 @@ class RunMergeTest {
     @Test
     void refusedWriteIsSupersededByALaterTombstone() {
         Replica small = small();
-        small.apply(new Run(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
         assertThat(small.watermark(X)).isEqualTo(4);
         assertThat(small.hasRefusedWrites()).isTrue();
         Entry delete = new Entry(KEY, null, new Version(6, Y));
-        small.apply(new Run(Y, 0, 6, List.of(delete)), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(Y, 0, 6, List.of(delete)), Long.MAX_VALUE, new ArrayList<>());
         assertThat(small.watermark(X)).isEqualTo(5);
         assertThat(small.hasRefusedWrites()).isFalse();
     }
@@ -94,8 +94,8 @@ class RunMergeTest {
     @Test
     void aRefusedWriteIsSupersededByADormantTombstone() {
         Replica small = small();
-        small.apply(new Run(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
-        small.apply(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(Y, 0, 6, List.of(), List.of(hashed(6)), 0), Long.MAX_VALUE, new ArrayList<>());
         assertThat(small.watermark(X)).isEqualTo(5);
         assertThat(small.hasRefusedWrites()).isFalse();
     }
@@ -106,8 +106,8 @@ class RunMergeTest {
         originsArePresent = false;
         Replica small = small();
         List<Entry> large = List.of(write(5, Bytes.utf8("large")), write(6, Bytes.utf8("larger")));
-        small.apply(new Run(X, 0, 5, large.subList(0, 1)), Long.MAX_VALUE, new ArrayList<>());
-        small.apply(new Run(X, 5, 6, large.subList(1, 2)), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(X, 0, 5, large.subList(0, 1)), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(X, 5, 6, large.subList(1, 2)), Long.MAX_VALUE, new ArrayList<>());
         assertThat(small.watermark(X)).isEqualTo(5);
         assertThat(small.fingerprint().digest()).isEqualTo(Fingerprint.shareOf(Hashing.hash(X), 5));
     }
@@ -116,11 +116,11 @@ class RunMergeTest {
     @Test
     void writeOlderThanARefusedWriteIsNotReportedAsDeleted() {
         Replica small = small();
-        small.apply(new Run(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
-        small.apply(new Run(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO), Long.MAX_VALUE, new ArrayList<>());
-        small.apply(new Run(X, 5, 8, List.of(write(8, Bytes.utf8("larger")))), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO), Long.MAX_VALUE, new ArrayList<>());
+        small.apply(new Segment(X, 5, 8, List.of(write(8, Bytes.utf8("larger")))), Long.MAX_VALUE, new ArrayList<>());
         MergeResult again = small.apply(
-                new Run(X, 4, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
+                new Segment(X, 4, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
         assertThat(again.purgedWrites()).isEmpty();
         assertThat(again.refusal()).isEqualTo(Refusal.NONE);
     }
@@ -128,8 +128,9 @@ class RunMergeTest {
     /** The entry itself did not fit into a message to this node. */
     @Test
     void omittedEntryIsKnownButNotHeld() {
-        Run run = new Run(X, 0, 9, List.of(write(9, Bytes.EMPTY)), List.of(), 0, List.of(4L), Dropped.NOTHING, 0, 0);
-        assertThat(receive(run).refusal()).isEqualTo(Refusal.ENTRY_TOO_LARGE);
+        Segment segment =
+                new Segment(X, 0, 9, List.of(write(9, Bytes.EMPTY)), List.of(), 0, List.of(4L), Dropped.NOTHING, 0, 0);
+        assertThat(receive(segment).refusal()).isEqualTo(Refusal.ENTRY_TOO_LARGE);
         assertThat(replica.watermark(X)).isEqualTo(3);
         assertThat(replica.knownUpTo(X)).isEqualTo(9);
         assertThat(replica.size()).isOne();
@@ -146,11 +147,11 @@ class RunMergeTest {
     @Test
     void valueOlderThanADeletedWriteIsDropped() {
         purge();
-        receive(new Run(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
+        receive(new Segment(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
         assertThat(replica.size()).isOne();
         Entry held = replica.get(KEY);
         List<Update> updates = new ArrayList<>();
-        Run again = new Run(X, 4, 5, List.of(write(5, Bytes.EMPTY)));
+        Segment again = new Segment(X, 4, 5, List.of(write(5, Bytes.EMPTY)));
         assertThat(replica.apply(again, Long.MAX_VALUE, updates).purgedWrites()).containsExactly(hashed(5));
         assertThat(replica.size()).isZero();
         assertThat(updates).containsExactly(Update.dropped(Objects.requireNonNull(held)));
@@ -160,10 +161,10 @@ class RunMergeTest {
     void segmentIsStillAppliedAfterItEmptiesItsOwnHistory() {
         originsArePresent = false;
 
-        receive(new Run(X, 0, 3, List.of(write(3, Bytes.EMPTY))));
-        receive(new Run(X, 3, 9, List.of(), List.of(), PURGED_UP_TO));
+        receive(new Segment(X, 0, 3, List.of(write(3, Bytes.EMPTY))));
+        receive(new Segment(X, 3, 9, List.of(), List.of(), PURGED_UP_TO));
         Entry later = new Entry(Bytes.utf8("later"), Bytes.EMPTY, new Version(10, X));
-        receive(new Run(X, 4, 10, List.of(write(5, Bytes.EMPTY), later)));
+        receive(new Segment(X, 4, 10, List.of(write(5, Bytes.EMPTY), later)));
         assertThat(replica.size()).isOne();
         assertThat(replica.containsVersion(later.version())).isTrue();
     }
@@ -179,7 +180,7 @@ class RunMergeTest {
 
     @Test
     void rememberedDeleteCountsInAnUnprovenRange() {
-        receive(new Run(X, 0, 9, List.of(), List.of(hashed(PURGED_UP_TO)), 0));
+        receive(new Segment(X, 0, 9, List.of(), List.of(hashed(PURGED_UP_TO)), 0));
         replica.unprovenRanges().add(X, 0, 9);
         replica.purgeUpTo(PURGED_UP_TO);
 
@@ -196,7 +197,7 @@ class RunMergeTest {
     @Test
     void unknownWriteBelowTheGcWatermarkIsApplied() {
 
-        receive(new Run(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO));
+        receive(new Segment(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO));
         assertThat(receiveWriteAt(5).purgedWrites()).isEmpty();
         assertThat(replica.size()).isOne();
     }
@@ -213,18 +214,19 @@ class RunMergeTest {
     @Test
     void expiringValueIsDroppedByAPeersDeletionReport() {
         Entry leased = new Entry(KEY, Bytes.EMPTY, new Version(5, X), 1_000);
-        receive(new Run(X, 0, 5, List.of(leased)));
-        receive(Run.end(X, hashed(5), PURGED_UP_TO));
+        receive(new Segment(X, 0, 5, List.of(leased)));
+        receive(Segment.end(X, hashed(5), PURGED_UP_TO));
         assertThat(replica.size()).isZero();
     }
 
     @Test
     void segmentTooFarAheadIsAppliedOnlyUpToTheLatestAllowedTimestamp() {
-        receive(new Run(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
+        receive(new Segment(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
         Entry fine = new Entry(Bytes.utf8("fine"), Bytes.EMPTY, new Version(50, X));
         Entry early = new Entry(Bytes.utf8("early"), Bytes.EMPTY, new Version(51, X));
-        Run run = new Run(X, 0, 60, List.of(fine, early), List.of(hashed(55)), 0, List.of(56L), Dropped.NOTHING, 0, 0);
-        MergeResult outcome = replica.apply(run, 50, new ArrayList<>());
+        Segment segment = new Segment(
+                X, 0, 60, List.of(fine, early), List.of(hashed(55)), 0, List.of(56L), Dropped.NOTHING, 0, 0);
+        MergeResult outcome = replica.apply(segment, 50, new ArrayList<>());
         assertThat(outcome).isEqualTo(new MergeResult(0, 50, 1, 0, Refusal.CLOCK_AHEAD, false, List.of()));
         assertThat(replica.size()).isEqualTo(2);
         assertThat(replica.hasRefusedWrites()).isFalse();
@@ -232,8 +234,8 @@ class RunMergeTest {
 
     @Test
     void segmentEndingAtTheLatestAllowedTimestampIsAccepted() {
-        Run run = new Run(X, 0, 50, List.of(write(50, Bytes.EMPTY)), List.of(), 0);
-        assertThat(replica.apply(run, 50, new ArrayList<>()).refusal()).isEqualTo(Refusal.NONE);
+        Segment segment = new Segment(X, 0, 50, List.of(write(50, Bytes.EMPTY)), List.of(), 0);
+        assertThat(replica.apply(segment, 50, new ArrayList<>()).refusal()).isEqualTo(Refusal.NONE);
         assertThat(replica.watermark(X)).isEqualTo(50);
     }
 
@@ -241,7 +243,7 @@ class RunMergeTest {
 
     @Test
     void valueOlderThanADormantTombstoneIsNotApplied() {
-        receive(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
+        receive(new Segment(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
         receiveWriteAt(5);
         assertThat(replica.size()).isZero();
     }
@@ -249,8 +251,8 @@ class RunMergeTest {
     @Test
     void purgedTombstoneIsNotStoredAgainAndIsReportedToTheSender() {
         purge();
-        Run withKey = new Run(X, 4, 5, List.of(write(5, null)));
-        Run withoutKey = new Run(X, 4, 5, List.of(), List.of(hashed(5)), 0);
+        Segment withKey = new Segment(X, 4, 5, List.of(write(5, null)));
+        Segment withoutKey = new Segment(X, 4, 5, List.of(), List.of(hashed(5)), 0);
         assertThat(receive(withKey).purgedWrites()).containsExactly(hashed(5));
         assertThat(receive(withoutKey).purgedWrites()).containsExactly(hashed(5));
         assertThat(replica.tombstones()).isZero();
@@ -258,17 +260,17 @@ class RunMergeTest {
 
     @Test
     void purgedTombstoneStillDeletesAnOlderHeldValue() {
-        receive(new Run(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
+        receive(new Segment(Y, 0, 3, List.of(new Entry(KEY, Bytes.EMPTY, new Version(3, Y)))));
         purge();
-        receive(new Run(X, 4, 5, List.of(), List.of(hashed(5)), 0));
+        receive(new Segment(X, 4, 5, List.of(), List.of(hashed(5)), 0));
         assertThat(replica.size()).isZero();
     }
 
     @Test
     void tombstoneBelowTheGcWatermarkIsPurgedInsteadOfBecomingDormant() {
         Entry tombstone = write(5, null);
-        receive(new Run(X, 0, 5, List.of(tombstone)));
-        receive(new Run(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO));
+        receive(new Segment(X, 0, 5, List.of(tombstone)));
+        receive(new Segment(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO));
         replica.makeDormant(tombstone);
         assertThat(replica.tombstones()).isZero();
     }
@@ -280,8 +282,8 @@ class RunMergeTest {
         replica.deltaBuilder()
                 .writesAfter(replica.originsAhead(next.digest()), new Budget(1_000))
                 .delta()
-                .runs()
-                .forEach(run -> next.apply(run, Long.MAX_VALUE, new ArrayList<>()));
+                .segments()
+                .forEach(segment -> next.apply(segment, Long.MAX_VALUE, new ArrayList<>()));
         assertThat(next.gcWatermark()).isEqualTo(PURGED_UP_TO);
     }
 
@@ -294,7 +296,7 @@ class RunMergeTest {
     @Test
     void writerDropsItsOwnWriteOnAPeersDeletionReport() {
         writeHere();
-        receive(Run.end(SELF, hashed(5), PURGED_UP_TO));
+        receive(Segment.end(SELF, hashed(5), PURGED_UP_TO));
         assertThat(replica.size()).isZero();
         assertThat(replica.gcWatermark()).isEqualTo(PURGED_UP_TO);
     }
@@ -302,11 +304,11 @@ class RunMergeTest {
     @Test
     void writerReportsItsOwnWriteAsDeletedOnceTheTombstoneIsPurged() {
         writeHere();
-        Run own = new Run(SELF, 0, 5, List.of(new Entry(KEY, Bytes.EMPTY, new Version(5, SELF))));
+        Segment own = new Segment(SELF, 0, 5, List.of(new Entry(KEY, Bytes.EMPTY, new Version(5, SELF))));
         assertThat(receive(own)).as("it counts").isEqualTo(new MergeResult(5, 5, 0, 1, Refusal.NONE, false, List.of()));
-        receive(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
+        receive(new Segment(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
         assertThat(receive(own).purgedWrites()).as("the delete is on its way").isEmpty();
-        receive(new Run(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
+        receive(new Segment(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
         assertThat(receive(own).purgedWrites()).containsExactly(hashed(5));
     }
 
@@ -314,12 +316,12 @@ class RunMergeTest {
     @Test
     void aValueThatIsOlderThanAPurgedWriteOfThisNodeIsDeleted() {
         writeHere();
-        receive(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
-        receive(new Run(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
+        receive(new Segment(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
+        receive(new Segment(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
         replica.setRole(Role.OBSERVER); // A member would recognize the value.
         receiveWriteAt(4);
         assertThat(replica.size()).isOne();
-        receive(new Run(SELF, 0, 5, List.of(new Entry(KEY, Bytes.EMPTY, new Version(5, SELF)))));
+        receive(new Segment(SELF, 0, 5, List.of(new Entry(KEY, Bytes.EMPTY, new Version(5, SELF)))));
         assertThat(replica.size()).isZero();
     }
 
@@ -327,8 +329,8 @@ class RunMergeTest {
     void forgedWriteInOwnHistoryIsRefusedEvenBelowTheWatermark() {
         writeHere();
         Entry forged = new Entry(Bytes.utf8("forged"), Bytes.EMPTY, new Version(4, SELF));
-        assertThat(receive(new Run(SELF, 0, 5, List.of(forged))).refusal()).isEqualTo(Refusal.OWN_HISTORY);
-        assertThat(receive(new Run(SELF, 0, 6, List.of())).refusal())
+        assertThat(receive(new Segment(SELF, 0, 5, List.of(forged))).refusal()).isEqualTo(Refusal.OWN_HISTORY);
+        assertThat(receive(new Segment(SELF, 0, 6, List.of())).refusal())
                 .as("it is further")
                 .isEqualTo(Refusal.OWN_HISTORY);
     }
