@@ -19,7 +19,7 @@ module io.fluxgossip.api {
     // for the transport
     exports io.fluxgossip.transport.internal to
             io.fluxgossip.rsocket;
-    // for RealTimer, which ends the pauses between pushes
+    // for RealTimer, which ends the pauses between pushes, and for ThrottledLog
     exports io.fluxgossip.node to
             io.fluxgossip.rsocket;
     exports io.fluxgossip.node.loop to

@@ -1,9 +1,11 @@
 package io.fluxgossip.node.health;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Backlog;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -16,19 +18,17 @@ public final class BacklogWatch {
     private static final long BEHIND_MILLIS = 10_000;
     private static final long CHECK_MILLIS = 1_000;
 
-    /** Shortest time between two warnings. */
-    private static final long WARNING_MILLIS = 60_000;
-
     private static final int MAX_NAMED = 3;
 
     private final GossipCore core;
     private final HealthMonitor health;
+    private final ThrottledLog warnings;
     private long nextCheckMillis;
-    private long nextWarningMillis;
 
-    public BacklogWatch(GossipCore core, HealthMonitor health) {
+    public BacklogWatch(GossipCore core, HealthMonitor health, LongSupplier clockMillis) {
         this.core = core;
         this.health = health;
+        this.warnings = ThrottledLog.oncePerMinute(clockMillis, line -> LOG.warn("{}: {}", core.self(), line));
     }
 
     public void check(long nowMillis) {
@@ -39,9 +39,8 @@ public final class BacklogWatch {
         Set<Backlog> backlogs = core.backlogsSince(nowMillis - BEHIND_MILLIS);
         String reason = backlogs.isEmpty() ? null : describe(backlogs);
         health.setRemark("backlogs", reason);
-        if (reason != null && nowMillis >= nextWarningMillis) {
-            nextWarningMillis = nowMillis + WARNING_MILLIS;
-            LOG.warn("{}: {}", core.self(), reason);
+        if (reason != null) {
+            warnings.remind(() -> reason);
         }
     }
 

@@ -3,6 +3,7 @@ package io.fluxgossip.node.health;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.protocol.store.Capacity;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -15,19 +16,17 @@ public final class RefusedWrites {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Shortest time between two warnings. */
-    private static final long WARNING_PAUSE_MILLIS = 60_000;
-
     private final Loop loop;
     private final String topic;
     private final Capacity capacity;
     private final Map<Capacity.Limit, Long> counts = new ConcurrentHashMap<>();
-    private long nextWarningMillis = Long.MIN_VALUE;
+    private final ThrottledLog warnings;
 
     public RefusedWrites(Loop loop, String topic, Capacity capacity) {
         this.loop = loop;
         this.topic = topic;
         this.capacity = capacity;
+        this.warnings = ThrottledLog.oncePerMinute(loop::now, line -> LOG.warn("{}: {}", loop.id(), line));
     }
 
     /** Runs a call within the loop, and records it if it is refused. */
@@ -45,15 +44,8 @@ public final class RefusedWrites {
         assert loop.isWithin();
         Capacity.Limit limit = capacity.limitOfLastRefusedWrite();
         long count = counts.merge(limit, 1L, Long::sum);
-        if (loop.now() >= nextWarningMillis) {
-            nextWarningMillis = loop.now() + WARNING_PAUSE_MILLIS;
-            LOG.warn(
-                    "{}: topic '{}' has refused a write, since its limit is {}; {} refused so far",
-                    loop.id(),
-                    topic,
-                    capacity.describe(limit),
-                    count);
-        }
+        warnings.remind(() -> "topic '" + topic + "' has refused a write, since its limit is "
+                + capacity.describe(limit) + "; " + count + " refused so far");
     }
 
     /** Returns the number of writes that a limit has refused. Safe for any thread. */
