@@ -224,10 +224,10 @@ final class DurableTopics {
     }
 
     /** Completes the replica that was read from the journal, if any, before the core opens the topic. */
-    void beforeOpen(TopicConfig config, @Nullable JournalContent content) {
+    void beforeOpen(@Nullable JournalContent content) {
         assert loop.isWithin();
         if (content != null) {
-            content.prepareForOpening(config.limits());
+            content.reader().finish();
         }
     }
 

@@ -29,6 +29,7 @@ import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.merge.MergedTopic;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.Replica;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -69,7 +70,12 @@ record TopicFactory(
             boolean mayBeHeldBack,
             @Nullable JournalBarrier journalBarrier,
             Mono<Void> leave) {
-        Replica replica = content == null ? emptyReplica(spec) : content.replica();
+        ForeignEntries foreign = new ForeignEntries(loop::now);
+        MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, core, settings, members, foreign);
+        EntryRules rules = rulesOf(spec, merged).reportingOtherKindTo(foreign::onRefused);
+        Replica replica = content == null
+                ? Replica.empty(spec.config(), loop.id(), rules)
+                : content.reader().replicaFor(spec.config(), rules);
 
         RefusedWrites refusals = new RefusedWrites(loop, spec.name(), replica.capacity());
         TopicWriter topicWriter = pipeline.createWriter(
@@ -77,8 +83,6 @@ record TopicFactory(
         StateConfirmations confirmations = new StateConfirmations(loop, waits, topicWriter, members, spec.name());
         WriteReceipts receipts = new WriteReceipts(
                 loop, core, waits, topicWriter, members, joining, connections, confirmations, spec.name());
-        ForeignEntries foreign = new ForeignEntries(loop::now);
-        replica.setOtherKindListener(foreign::onRefused);
         LocalTopic.Parts<K, V> parts = new LocalTopic.Parts<>(
                 loop,
                 core,
@@ -99,15 +103,15 @@ record TopicFactory(
         StalenessFeed staleness = new StalenessFeed(
                 loop, waits, members, health, confirmations, spec.name(), feed -> meters.register(spec.name(), feed));
         KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
-        MergedTopic merged = MergingTopicFactory.createMergedState(spec, loop, core, settings, members, foreign);
         return merged != null
                 ? MergingTopicFactory.create(parts, services, merged)
                 : new ValueTopic<>(parts, services, members);
     }
 
-    private Replica emptyReplica(TopicSpec<?, ?> spec) {
-        return spec.parts().isOfEvents()
-                ? Replica.ofEvents(spec.config(), loop.id())
-                : Replica.empty(spec.config(), loop.id());
+    private static EntryRules rulesOf(TopicSpec<?, ?> spec, @Nullable MergedTopic merged) {
+        if (merged != null) {
+            return merged.entryRules();
+        }
+        return spec.parts().isOfEvents() ? EntryRules.EVENTS : EntryRules.VALUES;
     }
 }

@@ -20,6 +20,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.event.EventKey;
 import io.fluxgossip.protocol.message.Segment;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
@@ -172,7 +173,7 @@ class EventHeapTest {
                 List<NodeId> senders = IntStream.rangeClosed(1, count)
                         .mapToObj(segment -> new NodeId("sender", segment))
                         .toList();
-                Replica replica = Replica.ofEvents(TopicConfig.of("ticks"), new NodeId("self", 1));
+                Replica replica = Replica.empty(TopicConfig.of("ticks"), new NodeId("self", 1), EntryRules.EVENTS);
                 long before = LiveHeap.bytes();
                 IntStream.range(0, 60_000).boxed().sorted(order).forEach(index -> {
                     NodeId sender = senders.get(index % count);

@@ -37,6 +37,7 @@ import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.NotOpenReplies;
@@ -146,10 +147,13 @@ final class CoreParts {
         TopicConfig builtIn =
                 TopicConfig.of(OpenTopic.MODES).withLimits(MODE_LIMITS).withPartial(true);
         if (storedSwitches != null) {
-            storedSwitches.setLimits(MODE_LIMITS);
+            storedSwitches.finish();
         }
         OpenTopic modeTopic = addTopic(
-                builtIn, storedSwitches == null ? Replica.empty(builtIn, config.self()) : storedSwitches.replica());
+                builtIn,
+                storedSwitches == null
+                        ? Replica.empty(builtIn, config.self())
+                        : storedSwitches.replicaFor(builtIn, EntryRules.VALUES));
         pushScheduler.selectStrategy(modeTopic);
         modes = new Modes(context, topics, pushScheduler, rounds, runs, writes, modeTopic);
     }

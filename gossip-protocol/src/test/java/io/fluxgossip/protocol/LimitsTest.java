@@ -30,8 +30,9 @@ class LimitsTest {
 
     private static final long MINUTE = 60_000;
 
-    private final TwoCores cores =
-            new TwoCores(TopicConfig.of(TwoCores.TOPIC).withLimits(new Limits(3, 20, 10, 1 << 20)), 1 << 16);
+    private static final TopicConfig SMALL = TopicConfig.of(TwoCores.TOPIC).withLimits(new Limits(3, 20, 10, 1 << 20));
+
+    private TwoCores cores = new TwoCores(SMALL, 1 << 16);
 
     private static long at(long millis) {
         return millis << Version.COUNTER_BITS;
@@ -100,7 +101,7 @@ class LimitsTest {
 
     @Test
     void fullTopicRefusesNewKeysButAcceptsUpdatesOfHeldKeys() {
-        cores.coreB.replica(TwoCores.TOPIC).capacity().setPartial(true);
+        cores = new TwoCores(SMALL.withPartial(true), 1 << 16);
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= 5; i++) {
             entries.add(entry("k" + i, "v", at(TwoCores.NOW) + i));
@@ -132,8 +133,8 @@ class LimitsTest {
     @Test
     void topicAtByteLimitAcceptsOnlyWritesThatDoNotGrowIt() {
         Limits limits = Limits.DEFAULT.withMaxBytes(10);
-        Replica replica = Replica.empty(TopicConfig.of(TwoCores.TOPIC).withLimits(limits), cores.b);
-        replica.capacity().setPartial(true);
+        Replica replica =
+                Replica.empty(TopicConfig.of(TwoCores.TOPIC).withLimits(limits).withPartial(true), cores.b);
         receive(replica, 1, "k", "1234");
         receive(replica, 2, "l", "1234");
         receive(replica, 3, "m", "");

@@ -1,11 +1,11 @@
 package io.fluxgossip.mvstore;
 
 import io.fluxgossip.model.Fsync;
-import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.rsocket.wire.MalformedFrameException;
 import io.fluxgossip.rsocket.wire.Origins;
@@ -40,12 +40,13 @@ public final class RecordFuzzer {
         } catch (MalformedFrameException | IllegalStateException refused) {
             return;
         }
-        JournalReader reader = new JournalReader("t", SELF);
+        JournalReader reader = new JournalReader(SELF);
         reader.read(record.state(), Math.min(NOW, record.writtenMillis()));
         reader.read(record.state(), NOW);
         reader.hideExpired(NOW);
-        reader.setLimits(Limits.DEFAULT);
+        reader.finish();
         GossipCore core = new GossipCore(NodeConfig.of(SELF), new SplittableRandom(1));
-        core.open(NOW, TopicConfig.of("t").withFsync(Fsync.eachWrite()), reader.replica());
+        TopicConfig durable = TopicConfig.of("t").withFsync(Fsync.eachWrite());
+        core.open(NOW, durable, reader.replicaFor(durable, EntryRules.VALUES));
     }
 }

@@ -1,6 +1,5 @@
 package io.fluxgossip.node.journal;
 
-import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.protocol.store.JournalReader;
@@ -41,8 +40,8 @@ public final class JournalContent {
     private volatile boolean isWhole = true;
 
     /** @param writer the origin under which this node is going to write to the topic */
-    JournalContent(String topic, NodeId writer) {
-        reader = new JournalReader(topic, writer);
+    JournalContent(NodeId writer) {
+        reader = new JournalReader(writer);
     }
 
     /** Applies one record of the journal. Lifetimes are counted from the time at which the record was written. */
@@ -109,11 +108,6 @@ public final class JournalContent {
 
     public JournalReader reader() {
         return reader;
-    }
-
-    /** Sets the limits of the topic. Called just before the topic is opened. */
-    public void prepareForOpening(Limits limits) {
-        reader.setLimits(limits);
     }
 
     /** Returns the generation for further records. One without a whole batch is skipped, so that it can be deleted. */

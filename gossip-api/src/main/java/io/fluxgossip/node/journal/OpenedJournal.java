@@ -110,7 +110,7 @@ public final class OpenedJournal {
         String topic = entry.record().topic();
         if (topic.equals(Rights.MODES)) {
             if (switches == null) {
-                switches = new JournalContent(topic, node);
+                switches = new JournalContent(node);
             }
             switches.applyRecord(entry);
             return;
@@ -118,7 +118,7 @@ public final class OpenedJournal {
         if (leftOnDisk.contains(topic)) {
             return;
         }
-        JournalContent content = contentByTopic.computeIfAbsent(topic, name -> new JournalContent(name, node));
+        JournalContent content = contentByTopic.computeIfAbsent(topic, _ -> new JournalContent(node));
         roomBytes += content.heapBytes();
         content.applyRecord(entry);
         if (content.heapBytes() <= roomBytes) {

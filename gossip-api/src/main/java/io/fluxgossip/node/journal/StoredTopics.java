@@ -97,7 +97,7 @@ public final class StoredTopics {
     }
 
     private JournalContent readFromDisk(String topic, NodeId writer) {
-        JournalContent content = new JournalContent(topic, writer);
+        JournalContent content = new JournalContent(writer);
         loading.add(content);
         content.whenLoaded().subscribe(null, null, () -> loading.remove(content));
         Retry whileAlone = Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(JournalWriter.RETRY_MILLIS))
@@ -160,7 +160,7 @@ public final class StoredTopics {
                 new StoredTopic(
                         now,
                         nextWriter,
-                        () -> new JournalContent(topic, nextWriter)
+                        () -> new JournalContent(nextWriter)
                                 .copyFromClosedTopic(
                                         reader -> cursor.copyTo(reader, now, recordMillis), loop.clockMillis())));
         scheduleRelease();

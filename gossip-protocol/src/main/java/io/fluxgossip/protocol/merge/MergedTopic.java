@@ -10,6 +10,7 @@ import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,6 +99,11 @@ public final class MergedTopic {
         writers.advanceTo(nowMillis);
     }
 
+    /** Returns the rules for the replica that holds the cells. */
+    public EntryRules entryRules() {
+        return EntryRules.ofCells(this::replacesHeldCell, this::isKeyNeeded);
+    }
+
     /** Merges the cells that were restored from a journal, so that they can be read before the topic is open. */
     public void load(Replica cells) {
         List<Entry> held = new ArrayList<>();
@@ -116,7 +122,6 @@ public final class MergedTopic {
      */
     public List<KeyChange<Bytes, Entry>> onOpened(long nowMillis, NodeId origin, Replica replica) {
         writers.onOpened(nowMillis, origin);
-        replica.becomeMerging(this::replacesHeldCell, this::isKeyNeeded);
         this.replica = replica;
         List<Entry> held = new ArrayList<>();
         loaded.stream()

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Limits;
+import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Occupancy;
@@ -76,10 +77,12 @@ public final class Capacity {
 
     private final KeyIndex keyIndex;
     private final boolean holdsEvents;
-    private Limits limits;
+    private final Limits limits;
 
-    private boolean isPartial;
-    private @Nullable Predicate<Entry> replacesOtherEntries;
+    /** Whether the node may hold a part of the topic, so that received entries need not fit as on an equal node. */
+    private final boolean isPartial;
+
+    private final Predicate<Entry> replacesOtherEntries;
     private int writerCount = 2;
     private @Nullable Limit limitOfLastRefusedWrite;
 
@@ -90,34 +93,17 @@ public final class Capacity {
     private @Nullable Need smallestNewKey;
     private @Nullable Need smallestGrowth;
 
-    Capacity(KeyIndex keyIndex, Limits limits, boolean holdsEvents) {
+    Capacity(KeyIndex keyIndex, TopicConfig config, EntryRules rules) {
         this.keyIndex = keyIndex;
-        this.limits = limits;
-        this.holdsEvents = holdsEvents;
-    }
-
-    void setLimits(Limits newLimits) {
-        limits = newLimits;
-    }
-
-    /**
-     * Sets the test for received entries that make others unnecessary, as cells of a merging topic can. Those others
-     * are removed soon, so such an entry needs no room, up to the limits of the topic once for each writer.
-     */
-    void setReplacementTest(Predicate<Entry> test) {
-        replacesOtherEntries = test;
+        this.limits = config.limits();
+        this.isPartial = config.isPartial();
+        this.holdsEvents = rules.kind() == TopicKind.EVENTS;
+        this.replacesOtherEntries = rules.replacesOtherCells();
     }
 
     /** Records the number of other members, each of which may fill the topic. Their entries stay when they depart. */
     public void setPeerCount(int peers) {
         writerCount = Math.max(writerCount, 2 + peers);
-    }
-
-    /**
-     * Sets whether the node may hold a part of the topic, so that received entries need not fit as on an equal node.
-     */
-    public void setPartial(boolean partial) {
-        isPartial = partial;
     }
 
     // Does it fit?
@@ -349,8 +335,7 @@ public final class Capacity {
     }
 
     private boolean isAdmittedAsReplacement(Entry entry) {
-        return replacesOtherEntries != null
-                && valueCount() / writerCount < limits.maxKeys()
+        return valueCount() / writerCount < limits.maxKeys()
                 && keyIndex.bytes() / writerCount < limits.maxBytes()
                 && keyIndex.heapAccount().budget().hasRoomWithReserve()
                 && replacesOtherEntries.test(entry);

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
@@ -16,13 +17,16 @@ import java.util.function.Predicate;
 
 /**
  * Restores the replica of a durable topic from the records of its journal, which {@link JournalCursor} has produced.
- * The caller passes each record to {@link #read} in order, calls {@link #setLimits}, and opens the topic with the
- * {@link #replica}. Records are merged like the messages of peers, so a record that occurs twice does no harm.
+ * The caller passes each record to {@link #read} in order, calls {@link #finish}, and opens the topic with
+ * {@link #replicaFor}. Records are merged like the messages of peers, so a record that occurs twice does no harm.
  */
 public final class JournalReader {
 
     /** While a journal is read, this node has not met any member yet, so all origins are treated as departed. */
     static final Predicate<NodeId> NO_MEMBERS = origin -> false;
+
+    /** A journal is read before the settings of its topic are known. */
+    private static final TopicConfig UNLIMITED = TopicConfig.of("journal").withLimits(Limits.NONE);
 
     private static final long CLOCK_TOLERANCE_MILLIS = 1_000;
 
@@ -37,8 +41,8 @@ public final class JournalReader {
      * @param self the origin under which this node will write. Its writes before the restart have another origin, and
      *     are treated like those of any departed member.
      */
-    public JournalReader(String topic, NodeId self) {
-        replica = Replica.forRestore(topic, self);
+    public JournalReader(NodeId self) {
+        replica = Replica.empty(UNLIMITED, self);
         replica.setMembers(NO_MEMBERS);
     }
 
@@ -123,12 +127,17 @@ public final class JournalReader {
         }
     }
 
-    /** Ends the reading, and sets the limits for further writes. */
-    public void setLimits(Limits limits) {
+    /** Ends the reading, and drops the steps that are incomplete. */
+    public void finish() {
         replica.staged().dropAll();
-        replica.setLimits(limits);
     }
 
+    /** Returns the replica of the topic, which shares the entries with this reader. Change it only after {@link #finish}. */
+    public Replica replicaFor(TopicConfig config, EntryRules rules) {
+        return new Replica(config, replica.writer(), rules, replica.keyIndex());
+    }
+
+    /** Returns what has been read, for readers. */
     public Replica replica() {
         return replica;
     }

@@ -4,7 +4,6 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fingerprint;
-import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
@@ -51,10 +50,8 @@ import org.jspecify.annotations.Nullable;
 public final class Replica implements Store {
 
     private final String topic;
+    private final EntryRules rules;
     private NodeId writer;
-    private TopicKind kind;
-    private Consumer<NodeId> onOtherKind = origin -> {};
-    private Predicate<Entry> keyNeededTest = tombstone -> false;
     private final KeyIndex keyIndex;
     private final Capacity capacity;
     private final SegmentMerge merge;
@@ -66,13 +63,14 @@ public final class Replica implements Store {
     private final StagedSegments staged;
     private final SlicedMerge slices;
 
-    private Replica(String topic, NodeId self, Limits limits, TopicKind kind) {
-        boolean holdsEvents = kind == TopicKind.EVENTS;
-        this.kind = kind;
-        this.topic = topic;
+    /** @param keyIndex the entries, which no other replica may change any more */
+    Replica(TopicConfig config, NodeId self, EntryRules rules, KeyIndex keyIndex) {
+        boolean holdsEvents = rules.kind() == TopicKind.EVENTS;
+        this.topic = config.name();
+        this.rules = rules;
         this.writer = self;
-        this.keyIndex = new KeyIndex(/* comparesStates= */ !holdsEvents);
-        this.capacity = new Capacity(keyIndex, limits, holdsEvents);
+        this.keyIndex = keyIndex;
+        this.capacity = new Capacity(keyIndex, config, rules);
         this.merge = new SegmentMerge(keyIndex, capacity, holdsEvents);
         this.deltaBuilder = new DeltaBuilder(keyIndex.histories().listed(), keyIndex.histories()::forSending);
         this.expectedPeerState = new ExpectedPeerState(keyIndex);
@@ -82,17 +80,11 @@ public final class Replica implements Store {
 
     /** Creates an empty replica of a topic that keeps a value for each key. */
     public static Replica empty(TopicConfig config, NodeId self) {
-        return new Replica(config.name(), self, config.limits(), TopicKind.VALUES);
+        return empty(config, self, EntryRules.VALUES);
     }
 
-    /** Creates an empty replica of an event topic. Events expire without a trace, so only digests are compared. */
-    public static Replica ofEvents(TopicConfig config, NodeId self) {
-        return new Replica(config.name(), self, config.limits(), TopicKind.EVENTS);
-    }
-
-    /** Creates a replica without limits, to be filled from a journal before the limits of its topic are known. */
-    static Replica forRestore(String topic, NodeId self) {
-        return new Replica(topic, self, Limits.NONE, TopicKind.VALUES);
+    public static Replica empty(TopicConfig config, NodeId self, EntryRules rules) {
+        return new Replica(config, self, rules, new KeyIndex(/* comparesStates= */ rules.kind() != TopicKind.EVENTS));
     }
 
     /** Returns the segments that wait for the rest of their steps. */
@@ -138,7 +130,7 @@ public final class Replica implements Store {
 
     /** Returns whether a received segment has to pass {@link #stage}, since it may not be merged by itself. */
     public boolean needsStaging(Segment segment) {
-        return kind == TopicKind.VALUES
+        return kind() == TopicKind.VALUES
                 && (staged.concerns(segment) || slices.contains(segment.origin()))
                 && !segment.origin().equals(writer);
     }
@@ -149,39 +141,16 @@ public final class Replica implements Store {
     }
 
     public TopicKind kind() {
-        return kind;
+        return rules.kind();
     }
 
     public boolean holdsEvents() {
-        return kind == TopicKind.EVENTS;
+        return kind() == TopicKind.EVENTS;
     }
 
-    /**
-     * Declares the entries to be cells. A journal is read before that is known.
-     *
-     * @param replacesOtherCells see {@link Capacity#setReplacementTest}
-     * @param keyNeededTest see {@link #needsKey}
-     */
-    public void becomeMerging(Predicate<Entry> replacesOtherCells, Predicate<Entry> keyNeededTest) {
-        this.keyNeededTest = keyNeededTest;
-        kind = TopicKind.MERGING;
-        capacity.setReplacementTest(replacesOtherCells);
-    }
-
-    /** Sets the listener for {@link #reportOtherKind}. */
-    public void setOtherKindListener(Consumer<NodeId> listener) {
-        onOtherKind = listener;
-    }
-
-    /**
-     * Reports that an entry of this origin is not kept, because it is an event and the topic has state, or the reverse.
-     */
+    /** See {@link EntryRules#onOtherKind}. */
     public void reportOtherKind(NodeId origin) {
-        onOtherKind.accept(origin);
-    }
-
-    void setLimits(Limits limits) {
-        capacity.setLimits(limits);
+        rules.onOtherKind().accept(origin);
     }
 
     KeyIndex keyIndex() {
@@ -362,7 +331,7 @@ public final class Replica implements Store {
     public List<Update> rewind(NodeId origin, long watermark) {
         History history = histories().get(origin);
         List<Update> removed = history == null ? List.of() : keyIndex.rewind(history, watermark);
-        if (!removed.isEmpty() && kind == TopicKind.MERGING) {
+        if (!removed.isEmpty() && kind() == TopicKind.MERGING) {
             List.copyOf(histories().values()).stream()
                     .filter(other -> !other.origin().life().equals(writer.life()))
                     .forEach(keyIndex::discardTombstones);
@@ -438,7 +407,7 @@ public final class Replica implements Store {
 
     /** Whether a tombstone is held, and is a delete by the cleanup of a merging topic that must not become dormant. */
     public boolean needsKey(Entry tombstone) {
-        return keyNeededTest.test(tombstone) && holds(tombstone);
+        return rules.needsKey().test(tombstone) && holds(tombstone);
     }
 
     /** Reduces a tombstone to the hash of its key and its version. */
@@ -528,7 +497,7 @@ public final class Replica implements Store {
 
     /** Returns whether a write is a cell that has ended here. The cell that contains it may not have arrived. */
     public boolean isEndedCell(Version version) {
-        return kind == TopicKind.MERGING
+        return kind() == TopicKind.MERGING
                 && heldWrites().keyHashOf(version).stream()
                         .anyMatch(keyHash ->
                                 heldWrites().toHashedWrite(keyHash, version).ended());

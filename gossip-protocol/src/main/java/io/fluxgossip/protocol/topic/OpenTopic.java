@@ -123,7 +123,6 @@ public final class OpenTopic {
         this.neighbours = topology == null ? null : new Neighbours(context, this, topology);
         replica.setMembers(peers::isPresent);
         replica.staged().setClock(context::nowMillis);
-        replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());
     }
 

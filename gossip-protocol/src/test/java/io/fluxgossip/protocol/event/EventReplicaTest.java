@@ -10,6 +10,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.message.Segment;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ class EventReplicaTest {
     private static final NodeId COPIER = new NodeId("copier", 1);
     private static final long LATEST = 1_000_000;
 
-    private final Replica replica = Replica.ofEvents(TopicConfig.of("events"), new NodeId("self", 1));
+    private final Replica replica = Replica.empty(TopicConfig.of("events"), new NodeId("self", 1), EntryRules.EVENTS);
 
     private static Segment event(long number) {
         return event(number, SENDER, number - 1);
@@ -86,7 +87,7 @@ class EventReplicaTest {
 
     @Test
     void replicasAreEqualWhicheverEventsTheyStillHold() {
-        Replica other = Replica.ofEvents(TopicConfig.of("events"), new NodeId("other", 1));
+        Replica other = Replica.empty(TopicConfig.of("events"), new NodeId("other", 1), EntryRules.EVENTS);
         other.apply(event(1), LATEST, new ArrayList<>());
         replica.remove(applied(event(1)));
         assertThat(replica.fingerprint()).isEqualTo(other.fingerprint());

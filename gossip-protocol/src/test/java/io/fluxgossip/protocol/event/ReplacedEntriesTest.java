@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Segment;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +32,7 @@ class ReplacedEntriesTest {
     private static final Bytes VALUE = Bytes.utf8("value");
     private static final long NOW = 1_800_000_000_000L;
 
-    private final Replica replica = Replica.ofEvents(TOPIC, SELF);
+    private final Replica replica = Replica.empty(TOPIC, SELF, EntryRules.EVENTS);
     private final GossipCore core = new GossipCore(NodeConfig.of(SELF), new SplittableRandom(1));
     private long writes;
 

@@ -28,9 +28,22 @@ class CapacityTest {
     private static final Limits LIMITS =
             Limits.DEFAULT.withMaxKeys(4).withMaxEntryBytes(900).withMaxBytes(1_000);
 
-    private final Replica replica = Replica.empty(TopicConfig.of("t").withLimits(LIMITS), new NodeId("self", 1));
-    private final Capacity capacity = replica.capacity();
+    private static final TopicConfig TOPIC = TopicConfig.of("t").withLimits(LIMITS);
+    private static final NodeId SELF = new NodeId("self", 1);
+
+    private Replica replica = Replica.empty(TOPIC, SELF);
+    private Capacity capacity = replica.capacity();
     private long timestamp;
+
+    /** Opens the entries so far with other settings, as a restart does. */
+    private void reopenWith(TopicConfig config) {
+        reopenWith(config, EntryRules.VALUES);
+    }
+
+    private void reopenWith(TopicConfig config, EntryRules rules) {
+        replica = new Replica(config, SELF, rules, replica.keyIndex());
+        capacity = replica.capacity();
+    }
 
     private static Bytes value(int payloadBytes) {
         return Bytes.wrap(new byte[payloadBytes - 1]);
@@ -92,7 +105,7 @@ class CapacityTest {
     @Test
     void topicBeyondItsLimitsStillAcceptsWritesThatNeedNoRoom() {
         receive("abcd", 250);
-        capacity.setLimits(LIMITS.withMaxKeys(1).withMaxBytes(900));
+        reopenWith(TOPIC.withLimits(LIMITS.withMaxKeys(1).withMaxBytes(900)));
         limitHeap(100);
 
         assertThat(capacity.fits(Need.NONE)).isTrue();
@@ -129,7 +142,7 @@ class CapacityTest {
     @CsvSource({"false, 2", "true, 1"})
     void receivedEntriesFitAsOnAnEqualNodeUnlessTheTopicIsPartial(boolean isPartial, int held) {
         limitHeap(640);
-        capacity.setPartial(isPartial);
+        reopenWith(TOPIC.withPartial(isPartial));
 
         assertThat(receive("abc", 200)).isEqualTo(held);
 
@@ -141,7 +154,7 @@ class CapacityTest {
 
     @Test
     void roomForRefusedEntriesIsJudgedByTheSmallest() {
-        capacity.setPartial(true);
+        reopenWith(TOPIC.withPartial(true));
         receive("a", 900);
         assertThat(receive("bb", 400) + receive("c", 200) + receive("d", 300)).isZero();
         assertThat(capacity.refusedKeys()).isEqualTo(3);
@@ -155,7 +168,7 @@ class CapacityTest {
 
     @Test
     void exceededLimitsAreNamedAndComparedWithAMemberUntilTheyAreForgotten() {
-        capacity.setPartial(true);
+        reopenWith(TOPIC.withPartial(true));
         receive("abcde", 250);
         receive("a", 251);
 
@@ -172,7 +185,7 @@ class CapacityTest {
 
     @Test
     void reasonOfARefusalNamesTheExceededLimitOnlyForAFullTopic() {
-        capacity.setPartial(true);
+        reopenWith(TOPIC.withPartial(true));
         receive("abcde", 10);
 
         assertThat(MergeResult.Refusal.TOPIC_FULL.reason(capacity))
@@ -185,7 +198,7 @@ class CapacityTest {
     @ParameterizedTest
     @CsvSource({"0, 10, 8", "1, 10, 12", "1, 500, 6"})
     void cellsThatReplaceOthersMayExceedTheLimitsByAFactorThatGrowsWithTheMembers(int peers, int bytes, int held) {
-        capacity.setReplacementTest(entry -> true);
+        reopenWith(TOPIC, EntryRules.ofCells(_ -> true, _ -> false));
         capacity.setPeerCount(peers);
 
         assertThat(receive("abcdefghijklmnop", bytes)).isEqualTo(held);

@@ -123,8 +123,8 @@ class DroppedValueMarksTest {
 
     @Test
     void hiddenValueWithoutRoomStaysMarkedUntilItFits() {
-        Replica small = withRoomFor(1);
-        small.capacity().setPartial(true);
+        Replica small = Replica.empty(
+                TopicConfig.of("t").withLimits(Limits.DEFAULT.withMaxKeys(1)).withPartial(true), new NodeId("self", 1));
         small.setMembers(JournalReader.NO_MEMBERS);
         assertThat(receive(small, both().hidden()).refusal()).isEqualTo(MergeResult.Refusal.NONE);
         small.setMembers(_ -> true);
@@ -172,7 +172,7 @@ class DroppedValueMarksTest {
 
     @Test
     void eventsThatTheSenderHasDroppedAreMarkedUnlessTheyWereReceivedBefore() {
-        Replica events = Replica.ofEvents(TopicConfig.of("t"), new NodeId("self", 1));
+        Replica events = Replica.empty(TopicConfig.of("t"), new NodeId("self", 1), EntryRules.EVENTS);
         receive(events, new Segment(OWNER, 0, 4, List.of()));
 
         receive(events, new Segment(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), Dropped.OWNED, 0, 0));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
@@ -62,9 +61,9 @@ class JournalCursorTest {
     }
 
     private Replica read() {
-        JournalReader reader = new JournalReader("t", new NodeId("a", 2));
+        JournalReader reader = new JournalReader(new NodeId("a", 2));
         journal.forEach(piece -> reader.read(piece, 0));
-        reader.setLimits(Limits.DEFAULT);
+        reader.finish();
         return reader.replica();
     }
 
@@ -189,7 +188,7 @@ class JournalCursorTest {
     @Test
     void copyForAReopenedTopicHasAllPieces() {
         receiveLargeHistory();
-        JournalReader reader = new JournalReader("t", new NodeId("a", 2));
+        JournalReader reader = new JournalReader(new NodeId("a", 2));
         cursor.copyTo(reader, 0, 0);
         assertThat(reader.replica().size()).isEqualTo(100);
     }
@@ -240,7 +239,7 @@ class JournalCursorTest {
         write("1", 1);
         receive(new Segment(B, 0, 5, List.of()));
         flush();
-        JournalReader reader = new JournalReader("t", new NodeId("a", 2));
+        JournalReader reader = new JournalReader(new NodeId("a", 2));
         journal.forEach(piece -> reader.read(piece, 0));
 
         reader.discardAll();

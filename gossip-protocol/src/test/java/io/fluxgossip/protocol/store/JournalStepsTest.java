@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
@@ -48,9 +47,9 @@ class JournalStepsTest {
     }
 
     private int keysAfterRestart() {
-        JournalReader reader = new JournalReader("t", new NodeId("self", 2));
+        JournalReader reader = new JournalReader(new NodeId("self", 2));
         records.forEach(record -> reader.read(record, 0));
-        reader.setLimits(Limits.NONE);
+        reader.finish();
         return reader.replica().size();
     }
 

@@ -47,9 +47,11 @@ class ReplicaTest {
 
     /** Returns a replica whose limits apply to received entries exactly. */
     private static Replica replica(Limits limits) {
-        Replica replica = Replica.empty(TopicConfig.of("t").withLimits(limits), SELF);
-        replica.capacity().setPartial(true);
-        return replica;
+        return replica(limits, EntryRules.VALUES);
+    }
+
+    private static Replica replica(Limits limits, EntryRules rules) {
+        return Replica.empty(TopicConfig.of("t").withLimits(limits).withPartial(true), SELF, rules);
     }
 
     private static MergeResult receive(
@@ -364,10 +366,8 @@ class ReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rewindRemovesTombstonesOfOtherNodesOnlyInAMergingTopic(boolean isMerging) {
-        Replica replica = replica(Limits.DEFAULT);
-        if (isMerging) {
-            replica.becomeMerging(cell -> false, tombstone -> false);
-        }
+        Replica replica =
+                replica(Limits.DEFAULT, isMerging ? EntryRules.ofCells(_ -> false, _ -> false) : EntryRules.VALUES);
         replica.write(new PendingWrite(Bytes.utf8("own"), null), 1, 0);
         receive(replica, Y, 2, "absorbed", null);
         receive(replica, Y, 3, "current", "v");
@@ -384,8 +384,9 @@ class ReplicaTest {
 
     @Test
     void fullMergingTopicAdmitsOnlyCellsThatReplaceOthersUpToItsLimitForEachWriter() {
-        Replica replica = replica(Limits.DEFAULT.withMaxKeys(1));
-        replica.becomeMerging(cell -> cell.origin().equals(Y), tombstone -> false);
+        Replica replica = replica(
+                Limits.DEFAULT.withMaxKeys(1),
+                EntryRules.ofCells(cell -> cell.origin().equals(Y), _ -> false));
         replica.capacity().setPeerCount(1);
         receive(replica, X, 1, "a", "v");
 
@@ -413,8 +414,7 @@ class ReplicaTest {
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 1"})
     void absenceOfAnOldValueCountsAsADeleteUnlessANewerWriteWasRefused(boolean hasRefused, int applied) {
-        Replica replica = Replica.forRestore("t", SELF);
-        replica.setLimits(Limits.DEFAULT.withMaxEntryBytes(100));
+        Replica replica = Replica.empty(TopicConfig.of("t").withLimits(Limits.DEFAULT.withMaxEntryBytes(100)), SELF);
         receive(replica, new Segment(X, 0, 5, List.of(), List.of(), 5));
         if (hasRefused) {
             receive(replica, Y, 6, "k", "v".repeat(200));

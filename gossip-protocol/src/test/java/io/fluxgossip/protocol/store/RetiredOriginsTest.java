@@ -190,7 +190,7 @@ class RetiredOriginsTest {
     @Test
     void journalRestoresTheOrderOfRetirement() {
         List<NodeId> origins = retireOneAfterTheOther();
-        JournalReader reader = new JournalReader("t", new NodeId("self", 2));
+        JournalReader reader = new JournalReader(new NodeId("self", 2));
 
         new JournalCursor("t", replica, millis -> millis).copyTo(reader, 0, 0);
 

@@ -118,9 +118,11 @@ class StageTest {
 
     @Test
     void segmentsThatTheTopicCouldNotHoldDoNotWait() {
-        Replica replica = empty();
-        replica.setLimits(new Limits(3, 1_024, 10, 1 << 20));
-        replica.capacity().setPartial(true);
+        Replica replica = Replica.empty(
+                TopicConfig.of("t")
+                        .withLimits(new Limits(3, 1_024, 10, 1 << 20))
+                        .withPartial(true),
+                new NodeId("self", 1));
         receive(replica, writes(0, 3, 100, 100));
         assertThat(replica.size()).isZero();
 

@@ -8,6 +8,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.store.EntryRules;
 import io.fluxgossip.protocol.store.Replica;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,10 @@ public final class MessageFuzzer {
         for (String name : topicsOf(message)) {
             if (canBeOpened(name)) {
                 TopicConfig topic = TopicConfig.of(name);
-                core.open(NOW, topic, asEvents ? Replica.ofEvents(topic, SELF) : Replica.empty(topic, SELF));
+                core.open(
+                        NOW,
+                        topic,
+                        asEvents ? Replica.empty(topic, SELF, EntryRules.EVENTS) : Replica.empty(topic, SELF));
             }
         }
         core.linkUp(NOW, MemberState.of(PEER, "", Map.of()), true);
