@@ -41,7 +41,7 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
 
     /**
-     * Connects the lookups to the node that subscribes. {@link SeedSearch} passes it in the Reactor context, since
+     * Connects the lookups to the node that subscribes. The node passes it in the Reactor context, since
      * {@link Seeds#addresses} has no parameters.
      *
      * @param timers the node's scheduler for the pauses

@@ -59,7 +59,7 @@ record LocalWrites(CoreContext context, HybridClock clock, PushScheduler pushSch
     private Update storeUnchecked(OpenTopic topic, PendingWrite write) {
         Update update = topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis());
         if (write.purpose() != PendingWrite.Purpose.CLEANUP) {
-            topic.onLocalWrite(update);
+            topic.lastWrites().onLocalWrite(update);
         }
         return update;
     }

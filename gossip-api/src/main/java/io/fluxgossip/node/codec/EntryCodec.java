@@ -66,6 +66,7 @@ public final class EntryCodec<K, V> {
      *
      * @param store the entries that readers see
      */
+    @SuppressWarnings("unchecked") // the values of a set topic are its sets
     public EntryCodec(TopicSpec<K, V> spec, Store store, RefusalLog log) {
         this.topic = spec.name();
         this.store = store;

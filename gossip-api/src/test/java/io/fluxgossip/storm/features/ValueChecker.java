@@ -58,7 +58,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         Topic<String, String> topic =
                 instance.node.topic(configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
         if (plan.has(Feature.NEARLY_FULL_HEAP) && plan.choose("nearly full", 2) == 0) {
-            Internals.replicaOf(topic).chargeTo(nearlyFullBudget(), HeapBudget.Kind.VALUE);
+            Internals.replicaOf(topic).capacity().chargeTo(nearlyFullBudget(), HeapBudget.Kind.VALUE);
         }
         Follower changes = new Follower("changes", new HashMap<>(), values -> values);
         topic.changes().subscribe(change -> {
@@ -96,7 +96,7 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     private static HeapBudget nearlyFullBudget() {
         HeapBudget budget = new HeapBudget(1 << 20);
         Replica ballast = Replica.empty(TopicConfig.of("ballast"), new NodeId("ballast", 1));
-        ballast.chargeTo(budget, HeapBudget.Kind.VALUE);
+        ballast.capacity().chargeTo(budget, HeapBudget.Kind.VALUE);
         for (int i = 1; !budget.isNearlyFull(); i++) {
             ballast.write(new PendingWrite(Bytes.utf8("k" + i), Bytes.utf8("v".repeat(4_000))), i, 0);
         }

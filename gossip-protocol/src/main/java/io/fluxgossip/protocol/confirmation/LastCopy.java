@@ -52,7 +52,7 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
 
     /** Returns whether no keeper has confirmed the deletes, although a silent, unmet or failed one may exist. */
     boolean leavesDeletes() {
-        return topic.hasDeletedLastingValue()
+        return topic.lastWrites().hasDeletedLastingValue()
                 && !isReplaced(catchUp::isDone)
                 && (!unconfirmedHolders(catchUp::isDone).isEmpty()
                         || members.discovery().unknownCount() > 0
@@ -65,7 +65,7 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
         boolean keepsEvents = topic.hasWritten()
                 && topic.replica().holdsEvents()
                 && topic.replica().size() > 0;
-        if ((keepsEvents || topic.hasDeletedLastingValue()) && !isReplaced(catchUp::isDone)) {
+        if ((keepsEvents || topic.lastWrites().hasDeletedLastingValue()) && !isReplaced(catchUp::isDone)) {
             List<NodeId> holders = unconfirmedHolders(catchUp::isDone);
             return (discovery.isDiscovering() || !holders.isEmpty())
                     && catchUp.origins().anyMatch(origin -> !isLeftTo(origin.life(), holders));

@@ -247,7 +247,7 @@ final class ReceiptResponder {
             if (hasJournalCaughtUp == null) {
                 hasJournalCaughtUp = journal.catchUpCondition();
             }
-            if (topic.heldUpTo(request.origin()) < request.upTo()) {
+            if (heldUpTo(topic, request.origin()) < request.upTo()) {
                 return false;
             }
             return hasJournalCaughtUp.getAsBoolean()
@@ -260,7 +260,7 @@ final class ReceiptResponder {
                     ? null
                     : topic.replica().heldWrites().lastWriteOf(write.keyHash());
             return latest == null
-                    || topic.heldUpTo(latest.version().origin())
+                    || heldUpTo(topic, latest.version().origin())
                             >= latest.version().timestamp();
         }
 
@@ -276,7 +276,7 @@ final class ReceiptResponder {
             if (topic == null || !topic.mayRead(peer)) {
                 return new ReceiptAnswer(request.number(), receipt, 0);
             }
-            long watermark = receipt == Receipt.HELD ? 0 : topic.heldUpTo(request.origin());
+            long watermark = receipt == Receipt.HELD ? 0 : heldUpTo(topic, request.origin());
             return new ReceiptAnswer(request.number(), receipt, watermark, createFindings(topic, receipt), false);
         }
 
@@ -294,5 +294,15 @@ final class ReceiptResponder {
             return new KeyFindings(
                     KeyComparison.encodeReplicaId(topic), Bytes.wrap(missing.toByteArray()), 0, List.of());
         }
+    }
+
+    /**
+     * Returns the timestamp up to which this node confirms the writes of an origin to peers: its watermark, or
+     * that of the {@linkplain OpenTopic#requiredJournal required journal} if that is lower.
+     */
+    private static long heldUpTo(OpenTopic topic, NodeId origin) {
+        long held = topic.replica().watermark(origin);
+        JournalCursor required = topic.requiredJournal();
+        return required == null ? held : Math.min(held, required.storedUpTo(origin));
     }
 }

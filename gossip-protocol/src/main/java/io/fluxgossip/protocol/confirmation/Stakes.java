@@ -42,7 +42,7 @@ record Stakes(
             return false;
         }
         boolean hasValues = hasValues(topic, latest);
-        if (!hasValues && !topic.hasDeletedLastingValue()) {
+        if (!hasValues && !topic.lastWrites().hasDeletedLastingValue()) {
             return false;
         }
         if (mayHaveUnknownHolders()) {

@@ -76,7 +76,8 @@ public final class AgreementTracker {
         }
         for (NodeId peer : agreement.unconfirmedPeers()) {
             PeerLink link = links.up(peer);
-            if (link != null && PeerSync.of(link).tryRequest(List.of(topic.compareRequest()))) {
+            if (link != null
+                    && PeerSync.of(link).tryRequest(List.of(topic.fingerprints().compareRequest()))) {
                 agreement.recordQuery(peer);
                 return;
             }

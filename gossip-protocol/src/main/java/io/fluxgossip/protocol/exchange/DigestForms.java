@@ -30,15 +30,18 @@ final class DigestForms {
      */
     static DigestRequest opening(OpenTopic topic, Supplier<DigestMemory> memory, CoreContext context) {
         if (context.isObserver()) {
-            return topic.compareRequest(); // Only this is answered with the digest that the observer has to follow.
+            return topic.fingerprints()
+                    .compareRequest(); // Only this is answered with the digest that the observer has to follow.
         }
         return switch (of(topic)) {
-            case AUTO, SKETCH -> topic.compareRequest();
+            case AUTO, SKETCH -> topic.fingerprints().compareRequest();
             case HANDSHAKE -> wholeDigest(topic);
             case PER_PEER -> topic.replica().hasRefusedWrites() ? wholeDigest(topic) : changes(topic, memory.get());
             case BLOOM ->
-                canFilter(topic) ? filter(topic, context.random().nextLong()) : topic.compareRequestForDigest();
-            case FULL_STATE -> topic.compareRequestForDigest();
+                canFilter(topic)
+                        ? filter(topic, context.random().nextLong())
+                        : topic.fingerprints().compareRequestForDigest();
+            case FULL_STATE -> topic.fingerprints().compareRequestForDigest();
         };
     }
 
@@ -48,7 +51,9 @@ final class DigestForms {
      */
     static DigestRequest initialRequest(OpenTopic topic, Supplier<DigestMemory> memory, CoreContext context) {
         boolean openingFindsBoth = topic.switches().isTwoWay() && of(topic) != Reconciliation.bloom();
-        return openingFindsBoth ? opening(topic, memory, context) : topic.compareRequestForDigest();
+        return openingFindsBoth
+                ? opening(topic, memory, context)
+                : topic.fingerprints().compareRequestForDigest();
     }
 
     /** The digest covers refused entries too, so that peers do not send them again and again. */
@@ -56,13 +61,16 @@ final class DigestForms {
         return new DigestRequest.Full(
                 topic.name(),
                 topic.replica().mergedDigest(),
-                topic.comparableFingerprint().state());
+                topic.fingerprints().comparableFingerprint().state());
     }
 
     private static DigestRequest changes(OpenTopic topic, DigestMemory memory) {
         RememberedDigest sent = memory.sent(topic.name());
         return new DigestRequest.Changed(
-                topic.name(), sent.hash(), sent.changes(topic.replica()), topic.comparableFingerprint());
+                topic.name(),
+                sent.hash(),
+                sent.changes(topic.replica()),
+                topic.fingerprints().comparableFingerprint());
     }
 
     private static boolean canFilter(OpenTopic topic) {

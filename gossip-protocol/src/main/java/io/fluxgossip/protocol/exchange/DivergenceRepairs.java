@@ -58,8 +58,9 @@ public record DivergenceRepairs(CoreContext context, ConnectionPool links, Range
     void onDigest(PeerSync sync, OpenTopic topic, Digest digest, StateSum stateSum) {
         Check check = sync.divergences().of(topic.name());
         checkPending(sync, topic, check);
-        boolean isComparable =
-                !stateSum.isWithheld() && !topic.replica().hasUntrackedRefusals() && !isLeftTo(sync.peer(), topic);
+        boolean isComparable = !stateSum.isWithheld()
+                && !topic.replica().capacity().hasUntrackedRefusals()
+                && !isLeftTo(sync.peer(), topic);
         if (isComparable) {
             topic.strandedValues().onDigest(sync.peer(), digest);
         } else if (context.isObserver()) {

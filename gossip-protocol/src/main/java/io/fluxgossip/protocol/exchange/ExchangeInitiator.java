@@ -223,7 +223,9 @@ public record ExchangeInitiator(
             List<Segment> duplicates =
                     segments.applyRequested(topic, found.delta(), Coverage.MAY_HAVE_GAPS, sync.peer());
             boolean hasNewEntries = duplicates.size() < found.delta().segments().size();
-            return hasNewEntries && !found.more() ? List.of() : List.of(topic.compareRequestForDigest());
+            return hasNewEntries && !found.more()
+                    ? List.of()
+                    : List.of(topic.fingerprints().compareRequestForDigest());
         }
 
         /** The peer has sent segments that this node lacks, and names the origins in which it is behind itself. */

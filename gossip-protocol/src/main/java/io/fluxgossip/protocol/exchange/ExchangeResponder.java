@@ -353,7 +353,7 @@ public record ExchangeResponder(
                     listing.topic(),
                     listing.key(),
                     origins.hashedWatermarks(replica.digest()),
-                    topic.stateSum().wire()));
+                    topic.fingerprints().stateSum().wire()));
         }
 
         /** The peer repairs a divergence: it requests single writes by version, and offers others. */
@@ -423,7 +423,7 @@ public record ExchangeResponder(
         private Optional<DigestResponse> diverged() {
             return Optional.of(new DigestResponse.Diverged(
                     topic.name(),
-                    topic.stateSum().wire(),
+                    topic.fingerprints().stateSum().wire(),
                     topic.fullTopicPolicy().occupancyIfFull()));
         }
 
@@ -431,7 +431,7 @@ public record ExchangeResponder(
             return Optional.of(new DigestResponse.Differs(
                     topic.name(),
                     replica.digest(),
-                    topic.stateSum().wire(),
+                    topic.fingerprints().stateSum().wire(),
                     topic.fullTopicPolicy().occupancyIfFull()));
         }
 

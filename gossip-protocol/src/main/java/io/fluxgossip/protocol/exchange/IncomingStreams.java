@@ -148,7 +148,7 @@ final class IncomingStreams {
             running.needsComparison = true;
             return;
         }
-        long recentMillis = topic.ageOfAwaitedEvents();
+        long recentMillis = topic.replica().holdsEvents() ? topic.senders().ageOfAwaitedEvents() : 0;
         StateStream stream =
                 new StateStream(new Message.StateRequest(topic.name(), known, recentMillis), context.nowMillis());
         if (known.isEmpty() && recentMillis == 0) {
@@ -275,6 +275,8 @@ final class IncomingStreams {
             return request;
         }
         OpenTopic topic = parts.topics().get(compare.topic());
-        return compare.outright() ? topic.compareRequestForDigest() : topic.compareRequest();
+        return compare.outright()
+                ? topic.fingerprints().compareRequestForDigest()
+                : topic.fingerprints().compareRequest();
     }
 }

@@ -193,7 +193,7 @@ final class PeerRequests {
     private void requestDigests() {
         if (sync.isIdle() && !wantedDigests.isEmpty()) {
             List<DigestRequest> all = wantedDigests.keySet().stream()
-                    .map(topic -> parts.topics().get(topic).compareRequestForDigest())
+                    .map(topic -> parts.topics().get(topic).fingerprints().compareRequestForDigest())
                     .toList();
             sync.send(sync.firstThatFit(all), Summary.NONE);
             List<String> requested = requestedTopics();
@@ -217,7 +217,7 @@ final class PeerRequests {
                 .filter(topic -> parts.sources().isAvailableTo(topic, sync))
                 .map(parts.topics()::get)
                 .map(topic -> parts.sources().isTransferring(topic.name())
-                        ? topic.compareRequestForDigest()
+                        ? topic.fingerprints().compareRequestForDigest()
                         : DigestForms.initialRequest(topic, sync::digests, parts.context()))
                 .toList();
         if (sync.tryRequest(comparisons)) {
@@ -229,7 +229,8 @@ final class PeerRequests {
         if (sync.isIdle() && !visiting.isEmpty()) {
             sync.send(
                     visiting.stream()
-                            .map(topic -> parts.topics().get(topic).compareRequest())
+                            .map(topic ->
+                                    parts.topics().get(topic).fingerprints().compareRequest())
                             .toList(),
                     Summary.NONE);
             visiting.clear();

@@ -218,7 +218,7 @@ public final class Rounds {
 
     /** Returns the summary of the topics of an interval, without those that a peer has not opened. */
     Summary summary(long intervalMillis, Set<String> closedAtPeer) {
-        long builtInHash = topics.get(OpenTopic.MODES).summaryHash();
+        long builtInHash = topics.get(OpenTopic.MODES).fingerprints().summaryHash();
         return new Summary(
                 intervalMillis, builtInHash + byInterval.of(intervalMillis).hash(closedAtPeer));
     }
@@ -270,12 +270,12 @@ public final class Rounds {
     private void addRequest(PeerSync sync, OpenTopic topic) {
         DigestRequest request = DigestForms.opening(topic, sync::digests, context);
         if (!(request instanceof DigestRequest.Compare) && syncs.sources().isTransferring(topic.name())) {
-            request = topic.compareRequestForDigest();
+            request = topic.fingerprints().compareRequestForDigest();
         }
         if (request instanceof DigestRequest.Filter filter) {
             filterBytesLeft -= filter.bits().size();
         }
-        requests.add(filterBytesLeft < 0 ? topic.compareRequestForDigest() : request);
+        requests.add(filterBytesLeft < 0 ? topic.fingerprints().compareRequestForDigest() : request);
     }
 
     /** A peer is asked until it has said that it holds the topic, since all must draw the graph over the same nodes. */

@@ -50,7 +50,7 @@ final class SketchOffers {
                 key,
                 topic.replica().histories().size(),
                 symbols,
-                topic.stateSum().wire());
+                topic.fingerprints().stateSum().wire());
     }
 
     /**

@@ -139,7 +139,7 @@ final class TopicsByInterval {
             if (DigestForms.canBeSummarized(topic)) {
                 TopicHash topicHash = new TopicHash(topic);
                 partOf(topic).topics.put(topic.name(), topicHash);
-                topic.setChangeListener(() -> markStale(topicHash));
+                topic.fingerprints().setChangeListener(() -> markStale(topicHash));
                 markStale(topicHash);
             } else {
                 unsummarized.put(topic.name(), topic);
@@ -151,7 +151,7 @@ final class TopicsByInterval {
             if (unsummarized.remove(topic.name()) == null) {
                 TopicHash topicHash =
                         Objects.requireNonNull(partOf(topic).topics.remove(topic.name()));
-                topic.setChangeListener(() -> {});
+                topic.fingerprints().setChangeListener(() -> {});
                 stale.remove(topicHash);
                 withAgreement.remove(topic);
                 setHash(topicHash, 0);
@@ -169,7 +169,7 @@ final class TopicsByInterval {
         private void updateSums() {
             for (TopicHash topicHash : stale) {
                 topicHash.isStale = false;
-                setHash(topicHash, topicHash.topic.summaryHash());
+                setHash(topicHash, topicHash.topic.fingerprints().summaryHash());
                 if (topicHash.topic.agreement().hasAnySubscriber()) {
                     withAgreement.add(topicHash.topic);
                 }

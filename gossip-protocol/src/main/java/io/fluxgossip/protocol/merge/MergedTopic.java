@@ -318,7 +318,7 @@ public final class MergedTopic {
 
     /** Charges the heap budget for what the replica does not hold: the merged keys and the kept cells. */
     public void chargeTo(Replica cells) {
-        cells.chargeMerged(store.size(), store.elementCount(), kept.cellCount(), kept.payloadBytes());
+        cells.capacity().chargeMerged(store.size(), store.elementCount(), kept.cellCount(), kept.payloadBytes());
     }
 
     /**

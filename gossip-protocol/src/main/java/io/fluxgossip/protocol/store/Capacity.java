@@ -75,6 +75,7 @@ public final class Capacity {
         }
     }
 
+    private final String topic;
     private final KeyIndex keyIndex;
     private final boolean holdsEvents;
     private final Limits limits;
@@ -94,6 +95,7 @@ public final class Capacity {
     private @Nullable Need smallestGrowth;
 
     Capacity(KeyIndex keyIndex, TopicConfig config, EntryRules rules) {
+        this.topic = config.name();
         this.keyIndex = keyIndex;
         this.limits = config.limits();
         this.isPartial = config.isPartial();
@@ -245,8 +247,8 @@ public final class Capacity {
      *
      * @throws WriteRefusedException if the write exceeds a limit
      */
-    void check(String topic, PendingWrite write) {
-        refuseIfExceeded(topic, limitAgainst(write), write.payloadBytes());
+    void check(PendingWrite write) {
+        refuseIfExceeded(limitAgainst(write), write.payloadBytes());
     }
 
     /** Returns the room that local writes to different keys need together, less the room that they free. */
@@ -270,16 +272,16 @@ public final class Capacity {
      *
      * @throws WriteRefusedException if they exceed a limit
      */
-    void check(String topic, List<PendingWrite> step) {
+    public void checkStep(List<PendingWrite> step) {
         int largest = step.stream().mapToInt(PendingWrite::payloadBytes).max().orElse(0);
         Need need = needOf(step);
         Limit limit = isTooLarge(largest)
                 ? Limit.MAX_ENTRY_BYTES
                 : exceededBy(need.keys(), need.bytes(), need.heapBytes(), /* isReceived= */ false);
-        refuseIfExceeded(topic, limit, largest);
+        refuseIfExceeded(limit, largest);
     }
 
-    private void refuseIfExceeded(String topic, @Nullable Limit limit, int payloadBytes) {
+    private void refuseIfExceeded(@Nullable Limit limit, int payloadBytes) {
         if (limit != null) {
             limitOfLastRefusedWrite = limit;
             throw switch (limit) {
@@ -345,14 +347,16 @@ public final class Capacity {
         return other == null || one.bytes() < other.bytes() ? one : other;
     }
 
-    void forgetRefused() {
+    /** Forgets which writes were refused, so that peers send them again. */
+    public void forgetRefused() {
+        keyIndex.histories().forgetRefused();
         exceededLimits.clear();
         refusedKeys = 0;
         smallestNewKey = null;
         smallestGrowth = null;
     }
 
-    /** Returns whether a received entry was refused for lack of room, since {@link Replica#forgetRefused}. */
+    /** Returns whether a received entry was refused for lack of room, since {@link Capacity#forgetRefused}. */
     public boolean hasRefusedForRoom() {
         return !exceededLimits.isEmpty();
     }
@@ -403,5 +407,35 @@ public final class Capacity {
             case HEAP_BUDGET -> keyIndex.heapAccount().budget().bytesForLargeTopics() >= member.heapBytes();
             case MAX_ENTRY_BYTES -> throw new AssertionError("only a lack of room is recorded");
         });
+    }
+
+    /** Returns whether refused writes may have been deleted or have expired, without this node knowing which. */
+    public boolean areRefusalsStale() {
+        return keyIndex.histories().areRefusalsStale();
+    }
+
+    /** Returns whether so many writes were refused that not all of their versions are remembered. */
+    public boolean hasUntrackedRefusals() {
+        return keyIndex.histories().hasUntrackedRefusals();
+    }
+
+    /**
+     * Charges all present and future entries to a heap budget, which applies in addition to the limits of the topic.
+     */
+    public void chargeTo(HeapBudget budget, HeapBudget.Kind kind) {
+        keyIndex.chargeTo(budget.openAccount(kind));
+    }
+
+    /**
+     * Charges the heap budget for the keys and elements into which the entries of a merging topic are grouped, and for
+     * the deleted cells that its readers still see.
+     */
+    public void chargeMerged(int keys, int elements, int keptCells, long keptPayloadBytes) {
+        keyIndex.heapAccount().setMerged(keys, elements, keptCells, keptPayloadBytes);
+    }
+
+    /** Returns the memory of the entries to the heap budget. Called when the topic is closed. */
+    public void releaseBudget() {
+        keyIndex.heapAccount().close();
     }
 }

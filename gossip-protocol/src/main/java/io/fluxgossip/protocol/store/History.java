@@ -145,7 +145,7 @@ public final class History {
         return entries;
     }
 
-    DormantTombstones dormantTombstones() {
+    public DormantTombstones dormantTombstones() {
         return dormantTombstones;
     }
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Removals.</b> A tombstone may be <i>purged</i>, which leaves no trace in the replica, before it has reached the
  * journal. The journal would keep the deleted value, and a restart would bring it back. So the cursor remembers the
  * last version of each removed value. If the replica has no trace of the key when the next piece is created, the piece
- * gets an {@linkplain Run#end end segment}, with which {@link JournalReader} removes the value.
+ * gets an {@linkplain Segment#end end segment}, with which {@link JournalReader} removes the value.
  */
 public final class JournalCursor implements PieceReader {
 

@@ -119,15 +119,6 @@ public final class Replica implements Store {
         keyIndex.wholeStates().onLocalWrites(updates);
     }
 
-    /**
-     * Checks the writes of a step against the limits before any of them is applied.
-     *
-     * @throws io.fluxgossip.model.WriteRefusedException if the writes together exceed a limit
-     */
-    public void checkStep(List<PendingWrite> step) {
-        capacity.check(topic, step);
-    }
-
     /** Returns whether a received segment has to pass {@link #stage}, since it may not be merged by itself. */
     public boolean needsStaging(Segment segment) {
         return kind() == TopicKind.VALUES
@@ -420,16 +411,6 @@ public final class Replica implements Store {
         return keyIndex.purgeUpTo(timestamp);
     }
 
-    /** Returns the highest timestamp among the {@code count} oldest dormant tombstones; 0 if there are none. */
-    public long timestampCoveringOldestDormant(int count) {
-        return keyIndex.histories().listed().values().stream()
-                .flatMapToLong(history -> history.dormantTombstones().firstTimestamps(count))
-                .sorted()
-                .limit(count)
-                .max()
-                .orElse(0);
-    }
-
     /** Replaces a value that has expired with a tombstone of the same version. */
     public Update expire(Entry value) {
         return replace(value, value.expired());
@@ -476,17 +457,6 @@ public final class Replica implements Store {
         return capacity;
     }
 
-    /** Returns whether refused writes may have been deleted or have expired, without this node knowing which. */
-    public boolean areRefusalsStale() {
-        return keyIndex.histories().areRefusalsStale();
-    }
-
-    /** Forgets which writes were refused, so that peers send them again. */
-    public void forgetRefused() {
-        capacity.forgetRefused();
-        keyIndex.histories().forgetRefused();
-    }
-
     /**
      * Returns whether a write was refused that is not known to be superseded. Its watermark stays before it, so the
      * digest does not show all that this replica holds.
@@ -503,31 +473,6 @@ public final class Replica implements Store {
                                 heldWrites().toHashedWrite(keyHash, version).ended());
     }
 
-    /** Returns whether so many writes were refused that not all of their versions are remembered. */
-    public boolean hasUntrackedRefusals() {
-        return keyIndex.histories().hasUntrackedRefusals();
-    }
-
-    /**
-     * Charges all present and future entries to a heap budget, which applies in addition to the limits of the topic.
-     */
-    public void chargeTo(HeapBudget budget, HeapBudget.Kind kind) {
-        keyIndex.chargeTo(budget.openAccount(kind));
-    }
-
-    /**
-     * Charges the heap budget for the keys and elements into which the entries of a merging topic are grouped, and for
-     * the deleted cells that its readers still see.
-     */
-    public void chargeMerged(int keys, int elements, int keptCells, long keptPayloadBytes) {
-        keyIndex.heapAccount().setMerged(keys, elements, keptCells, keptPayloadBytes);
-    }
-
-    /** Returns the memory of the entries to the heap budget. Called when the topic is closed. */
-    public void releaseBudget() {
-        keyIndex.heapAccount().close();
-    }
-
     /**
      * Checks a local write before it is applied.
      *
@@ -541,7 +486,7 @@ public final class Replica implements Store {
                 throw new WriteConflictException(topic, held == null || !held.isShown() ? null : held.version());
             }
         }
-        capacity.check(topic, write);
+        capacity.check(write);
     }
 
     // Writes

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * timestamp up to which all of its writes are held or superseded, unless a gap or a refused write is in the way.
  *
  * <p>A segment may also contain <i>dormant tombstones</i>: deletes of which only the hash of the key is kept. The
- * report of a purged write is an {@linkplain Run#end end segment}, which names that write in the form of a dormant
+ * report of a purged write is an {@linkplain Segment#end end segment}, which names that write in the form of a dormant
  * tombstone. The <i>GC watermark</i> is the timestamp up to which tombstones may have been purged.
  */
 final class SegmentMerge {

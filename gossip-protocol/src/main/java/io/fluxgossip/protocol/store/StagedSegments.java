@@ -14,8 +14,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The received segments that wait, because the replica lacks a {@linkplain Run#lastStep step} of their origin. They are
- * released when they lead, without a gap, from what the replica holds to their {@linkplain Run#horizon horizon}, a
+ * The received segments that wait, because the replica lacks a {@linkplain Segment#lastStep step} of their origin. They are
+ * released when they lead, without a gap, from what the replica holds to their {@linkplain Segment#horizon horizon}, a
  * state that their origin has had. So the replica never has a part of a step. Once it has the last step of an origin,
  * the single writes after it wait for nothing.
  *

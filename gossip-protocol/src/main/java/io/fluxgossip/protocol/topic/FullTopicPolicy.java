@@ -99,7 +99,7 @@ public final class FullTopicPolicy {
     /** Works like {@link #checkWrite} for the writes of a step together. */
     public void checkStep(List<PendingWrite> step) {
         try {
-            replica.checkStep(step);
+            replica.capacity().checkStep(step);
         } catch (WriteRefusedException refused) {
             Capacity.Need need = replica.capacity().needOf(step);
             if (refused.limit() == WriteRefusedException.Limit.MAX_ENTRY_BYTES
@@ -153,9 +153,10 @@ public final class FullTopicPolicy {
         boolean hasRoom = capacity.hasRoomForRefused(Math.max(1, capacity.refusedKeys() / REFETCH_DIVISOR));
         if (hasRoom) {
             roomChecks = 0;
-            replica.forgetRefused();
-        } else if (Integer.bitCount(roomChecks) == 1 && (capacity.hasRoomForRefused(1) || replica.areRefusalsStale())) {
-            replica.forgetRefused();
+            replica.capacity().forgetRefused();
+        } else if (Integer.bitCount(roomChecks) == 1
+                && (capacity.hasRoomForRefused(1) || replica.capacity().areRefusalsStale())) {
+            replica.capacity().forgetRefused();
         }
         commit.accept(List.of()); // schedules the next check if room is still lacking
         return hasRoom;

@@ -2,7 +2,6 @@ package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
@@ -11,7 +10,6 @@ import io.fluxgossip.model.Rights.Access;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.SparseSet;
@@ -20,13 +18,11 @@ import io.fluxgossip.protocol.event.EventKey;
 import io.fluxgossip.protocol.event.KeptEvents;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.membership.Peers;
-import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.store.StateSum;
 import io.fluxgossip.protocol.store.TopicKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +34,7 @@ import org.jspecify.annotations.Nullable;
  * for it. Writes, pushes and exchanges change the replica and then call {@link #commit}, which passes the updates to
  * the {@link Retention}, to the {@link JournalCursor} of a durable topic, and to the subscribers.
  *
- * <p>The class also checks the rights of peers, and builds the requests with which exchanges compare it. A
- * <i>fingerprint</i> is a pair of hashes: one of the watermarks, and one of the state, that is, of the last write to
- * each key.
+ * <p>The class also checks the rights of peers.
  */
 public final class OpenTopic {
 
@@ -52,7 +46,6 @@ public final class OpenTopic {
 
     private final Holders holders;
     private final Readers readers;
-    private boolean hasDeletedLastingValue;
 
     private TopicState state = TopicState.READY;
     private boolean hasIntactStore;
@@ -66,16 +59,16 @@ public final class OpenTopic {
     private final TopicConfig config;
     private final ExchangeSwitches switches;
     private final Replica replica;
-    private final long nameHash;
 
     private final TopicMode mode;
     private final PushCounts pushCounts = new PushCounts();
     private final Audits audits = new Audits();
-    private final LastWrites lastWrites = new LastWrites();
+    private final LastWrites lastWrites;
     private final RestoredValues restoredValues;
     private final long openedMillis;
     private final PushDelay pushDelay;
     private final AgreementState agreement;
+    private final Fingerprints fingerprints;
     private final Retention retention;
     private final LeasesSinceClockStep leasesSinceClockStep;
 
@@ -97,7 +90,7 @@ public final class OpenTopic {
         this.config = config;
         this.switches = ExchangeSwitches.of(config, context.config());
         this.replica = replica;
-        this.nameHash = Hashing.hash(config.name());
+        this.lastWrites = new LastWrites(context, replica);
         this.openedMillis = context.nowMillis();
         this.restoredValues = new RestoredValues(replica);
         this.pushDelay = new PushDelay(context, replica);
@@ -115,6 +108,7 @@ public final class OpenTopic {
         this.mode = new TopicMode(context, config, retention::onModeSwitched);
         this.agreement =
                 new AgreementState(context, config.name(), peers.withoutObservers(), replica, mode::intervalMillis);
+        this.fingerprints = new Fingerprints(config.name(), replica, agreement);
         this.peers = peers;
         this.holders = new Holders(context, peers, this::mayRead);
         this.readers = new Readers(context, this);
@@ -154,16 +148,6 @@ public final class OpenTopic {
     public @Nullable JournalCursor requiredJournal() {
         Fsync fsync = config.fsync();
         return fsync != null && fsync.isEachWrite() ? journal : null;
-    }
-
-    /**
-     * Returns the timestamp up to which this node confirms the writes of an origin to peers: its watermark, or
-     * that of the {@linkplain #requiredJournal required journal} if that is lower.
-     */
-    public long heldUpTo(NodeId origin) {
-        long held = replica.watermark(origin);
-        JournalCursor required = requiredJournal();
-        return required == null ? held : Math.min(held, required.storedUpTo(origin));
     }
 
     /**
@@ -375,6 +359,10 @@ public final class OpenTopic {
         return agreement;
     }
 
+    public Fingerprints fingerprints() {
+        return fingerprints;
+    }
+
     /** Returns the part that makes room for writes, and has refused entries sent again. */
     public FullTopicPolicy fullTopicPolicy() {
         return fullTopicPolicy;
@@ -400,11 +388,6 @@ public final class OpenTopic {
         return ((EventRetention) retention).events().senders();
     }
 
-    /** Returns {@link Senders#ageOfAwaitedEvents}; 0 for a topic that holds no events. */
-    public long ageOfAwaitedEvents() {
-        return replica.holdsEvents() ? senders().ageOfAwaitedEvents() : 0;
-    }
-
     /** Lets a peer forget the senders of events that it still lists, and that this node has forgotten. */
     public void onDigestOf(NodeId peer, Digest theirs) {
         if (replica.holdsEvents()) {
@@ -424,37 +407,6 @@ public final class OpenTopic {
     /** Whether this node has written to the topic. */
     public boolean hasWritten() {
         return replica.watermark(writer()) > 0;
-    }
-
-    /** Records a write of the application on this node. */
-    public void onLocalWrite(Update update) {
-        recordIfLasting(update, update.previous() == null ? update.isDelete() : deletesLastingValue(update));
-    }
-
-    private void recordIfLasting(Update update, boolean isLastingDelete) {
-        hasDeletedLastingValue |= isLastingDelete;
-        Entry entry = update.entry();
-        if (entry != null && (isLastingDelete || !(entry.isTombstone() || entry.isOwned()))) {
-            lastWrites.record(entry.origin(), context.nowMillis());
-        }
-    }
-
-    private boolean deletesLastingValue(Update update) {
-        Entry previous = update.previous();
-        Entry delete = update.entry();
-        return update.isDelete()
-                && previous != null
-                && !previous.isTombstone()
-                && !previous.isOwned()
-                && (delete == null || !delete.expires() || !replica.needsKey(delete));
-    }
-
-    /**
-     * Whether this node has applied the delete of a value that would not have ended with its owner anyway, or has
-     * itself deleted an unknown one. The delete of a replaced cell removes no value.
-     */
-    public boolean hasDeletedLastingValue() {
-        return hasDeletedLastingValue;
     }
 
     /** Sets the task that runs once, when the replica has next applied or refused entries. */
@@ -488,9 +440,7 @@ public final class OpenTopic {
 
     /** Commits what received segments have changed. Adds the removals of old events that had to make room for them. */
     public void commitReceived(List<Update> updates) {
-        for (Update update : updates) {
-            recordIfLasting(update, deletesLastingValue(update));
-        }
+        updates.forEach(lastWrites::onReceived);
         track(updates);
         updates.addAll(retention.evictFor(updates));
         report(updates);
@@ -570,49 +520,6 @@ public final class OpenTopic {
             }
         }
         commit(expired);
-    }
-
-    // Digests
-
-    /** Sets the listener that runs when the fingerprint, or the interest in the agreement, may have changed. */
-    public void setChangeListener(Runnable listener) {
-        replica.setChangeListener(listener);
-        agreement.setInterestListener(listener);
-    }
-
-    /** Returns a request that asks a peer whether its fingerprint of this topic is equal. */
-    public DigestRequest compareRequest() {
-        return new DigestRequest.Compare(name(), replica.fingerprint(), /* outright= */ false, agreement.viewToSend());
-    }
-
-    /**
-     * Returns a request like {@link #compareRequest}, which the peer answers with its whole digest, never with a sketch
-     * of it, if the fingerprints differ.
-     */
-    public DigestRequest compareRequestForDigest() {
-        return new DigestRequest.Compare(name(), replica.fingerprint(), /* outright= */ true, agreement.viewToSend());
-    }
-
-    /** Returns the sum that peers compare to detect a divergence. */
-    public StateSum stateSum() {
-        return replica.hasRefusedWrites()
-                ? StateSum.WITHHELD
-                : StateSum.of(replica.fingerprint().state());
-    }
-
-    /** Returns the fingerprint, with 0 as the hash of the state if this node lacks a write that it has refused. */
-    public Fingerprint comparableFingerprint() {
-        Fingerprint held = replica.fingerprint();
-        return replica.hasRefusedWrites() ? new Fingerprint(held.digest(), 0) : held;
-    }
-
-    /**
-     * Returns this topic's term in the summary, the sum by which an exchange compares many topics at once; 0 if the
-     * topic has never been written to.
-     */
-    public long summaryHash() {
-        Fingerprint held = replica.fingerprint();
-        return held.equals(Fingerprint.EMPTY) ? 0 : Hashing.mix(nameHash ^ Hashing.hash(held.digest(), held.state()));
     }
 
     public TopicState state() {

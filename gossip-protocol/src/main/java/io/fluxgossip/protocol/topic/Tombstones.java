@@ -158,7 +158,7 @@ public final class Tombstones {
         }
         if (replica.dormantCount() > config.limits().maxTombstones()) {
             int count = 1 + config.limits().maxTombstones() / PURGE_DIVISOR;
-            purgeUpTo(replica.timestampCoveringOldestDormant(Math.min(MAX_PER_BATCH, count)));
+            purgeUpTo(timestampCoveringOldestDormant(Math.min(MAX_PER_BATCH, count)));
         }
     }
 
@@ -178,9 +178,9 @@ public final class Tombstones {
         int dropped = dropKeys(cutoffMillis);
         long cutoffTimestamp = cutoffMillis << Version.COUNTER_BITS;
         boolean mayExceedBatch =
-                replica.dormantCount() > MAX_PER_BATCH && replica.timestampCoveringOldestDormant(1) <= cutoffTimestamp;
+                replica.dormantCount() > MAX_PER_BATCH && timestampCoveringOldestDormant(1) <= cutoffTimestamp;
         long batchEndTimestamp = mayExceedBatch
-                ? Math.min(cutoffTimestamp, replica.timestampCoveringOldestDormant(MAX_PER_BATCH))
+                ? Math.min(cutoffTimestamp, timestampCoveringOldestDormant(MAX_PER_BATCH))
                 : cutoffTimestamp;
         purgeUpTo(batchEndTimestamp);
         enforceLimits();
@@ -195,8 +195,8 @@ public final class Tombstones {
     private void scheduleNextDue() {
         long oldestMillis = keyedTombstones.isEmpty() ? TaskScheduler.NEVER : oldestKeyedMillis + 1;
         if (replica.dormantCount() > 0) {
-            oldestMillis = Math.min(
-                    oldestMillis, ((replica.timestampCoveringOldestDormant(1) - 1) >> Version.COUNTER_BITS) + 1);
+            oldestMillis =
+                    Math.min(oldestMillis, ((timestampCoveringOldestDormant(1) - 1) >> Version.COUNTER_BITS) + 1);
         }
         nextPurgeWallMillis =
                 oldestMillis == TaskScheduler.NEVER ? TaskScheduler.NEVER : whenCutoffReaches(oldestMillis);
@@ -275,5 +275,15 @@ public final class Tombstones {
 
     private void purgeUpTo(long timestamp) {
         context.count(Counter.TOMBSTONES_PURGED, replica.purgeUpTo(timestamp));
+    }
+
+    /** Returns the highest timestamp among the {@code count} oldest dormant tombstones; 0 if there are none. */
+    private long timestampCoveringOldestDormant(int count) {
+        return replica.histories().values().stream()
+                .flatMapToLong(history -> history.dormantTombstones().firstTimestamps(count))
+                .sorted()
+                .limit(count)
+                .max()
+                .orElse(0);
     }
 }

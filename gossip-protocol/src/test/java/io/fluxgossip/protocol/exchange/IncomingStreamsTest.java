@@ -105,7 +105,7 @@ class IncomingStreamsTest {
         assertThat(sync.requests()).isEmpty();
         sync.onRetryTimer(sync.link().number());
 
-        assertThat(sync.requests()).containsExactly(t.compareRequest());
+        assertThat(sync.requests()).containsExactly(t.fingerprints().compareRequest());
     }
 
     @Test

@@ -53,7 +53,9 @@ class TopicsByIntervalTest {
     }
 
     private static long sum(List<OpenTopic> some) {
-        return some.stream().mapToLong(OpenTopic::summaryHash).sum();
+        return some.stream()
+                .mapToLong(topic -> topic.fingerprints().summaryHash())
+                .sum();
     }
 
     @Test

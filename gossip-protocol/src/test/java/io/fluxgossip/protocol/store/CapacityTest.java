@@ -66,11 +66,11 @@ class CapacityTest {
     }
 
     private void limitHeap(long bytes) {
-        replica.chargeTo(new HeapBudget(bytes), HeapBudget.Kind.VALUE);
+        replica.capacity().chargeTo(new HeapBudget(bytes), HeapBudget.Kind.VALUE);
     }
 
     private void write(String key, int payloadBytes) {
-        capacity.check("t", new PendingWrite(Bytes.utf8(key), value(payloadBytes)));
+        capacity.check(new PendingWrite(Bytes.utf8(key), value(payloadBytes)));
     }
 
     @Test

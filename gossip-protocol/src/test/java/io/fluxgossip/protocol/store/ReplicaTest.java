@@ -320,7 +320,7 @@ class ReplicaTest {
         receive(replica, X, 3, "k", "w");
         assertThat(replica.hasRefusedWrites()).isTrue();
         assertThat(replica.originsBehind(Digest.of(X, 3))).isEqualTo(Digest.EMPTY);
-        replica.forgetRefused();
+        replica.capacity().forgetRefused();
         assertThat(replica.capacity().hasRefusedForRoom()).isFalse();
         assertThat(replica.hasRefusedWrites()).isFalse();
         assertThat(replica.originsBehind(Digest.of(X, 3))).isEqualTo(Digest.of(X, 1));
@@ -401,11 +401,11 @@ class ReplicaTest {
         Replica replica = replica(Limits.DEFAULT.withMaxKeys(1));
         receive(replica, X, 1, "a", "v");
         receive(replica, X, 5, "b", "lost with its writer");
-        assertThat(replica.areRefusalsStale()).isFalse();
+        assertThat(replica.capacity().areRefusalsStale()).isFalse();
         replica.onMembersChanged(List.of(), List.of(X));
-        assertThat(replica.areRefusalsStale()).isTrue();
+        assertThat(replica.capacity().areRefusalsStale()).isTrue();
 
-        replica.forgetRefused();
+        replica.capacity().forgetRefused();
         receive(replica, Y, 2, "a", null);
 
         assertThat(receive(replica, Y, 3, "b", "older").applied()).isEqualTo(1);
@@ -418,7 +418,7 @@ class ReplicaTest {
         receive(replica, new Segment(X, 0, 5, List.of(), List.of(), 5));
         if (hasRefused) {
             receive(replica, Y, 6, "k", "v".repeat(200));
-            replica.forgetRefused();
+            replica.capacity().forgetRefused();
         }
 
         Entry old = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(3, X));

@@ -135,7 +135,7 @@ class StageTest {
     void waitingSegmentsCauseNoRefusalAndEndWhenTheHeapHasNoRoomForThem() {
         HeapBudget budget = new HeapBudget(100_000, 30_000, false, bytes -> bytes);
         Replica replica = empty();
-        replica.chargeTo(budget, HeapBudget.Kind.VALUE);
+        replica.capacity().chargeTo(budget, HeapBudget.Kind.VALUE);
         receive(replica, writes(0, 500, 500, 500));
         long used = budget.usedBytes();
         receive(replica, writes(500, 700, 2_000, 2_000));

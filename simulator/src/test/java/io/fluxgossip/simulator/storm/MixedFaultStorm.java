@@ -304,6 +304,7 @@ public final class MixedFaultStorm implements LongConsumer {
             if (!node.core().isOpen(topic.name())) {
                 node.open(topic.config());
                 node.replica(topic.name())
+                        .capacity()
                         .chargeTo(Objects.requireNonNull(budgets.get(node.id())), HeapBudget.Kind.VALUE);
                 if (random.nextInt(3) == 0) {
                     node.watch(topic.name());
@@ -313,7 +314,7 @@ public final class MixedFaultStorm implements LongConsumer {
 
         private void close(SimulatedNode node, RandomTopic topic) {
             if (node.core().isOpen(topic.name())) {
-                node.replica(topic.name()).releaseBudget();
+                node.replica(topic.name()).capacity().releaseBudget();
                 node.close(topic.name());
                 observer.closed(node, topic.name());
             }
