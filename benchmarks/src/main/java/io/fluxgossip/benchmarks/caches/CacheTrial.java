@@ -1,17 +1,16 @@
 package io.fluxgossip.benchmarks.caches;
 
-import io.fluxgossip.benchmarks.jvm.Jvm;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Loopback;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.jvm.Spread;
-import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.libraries.CacheLibrary;
 import io.fluxgossip.benchmarks.libraries.NearCache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -20,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -30,31 +28,27 @@ import java.util.function.IntConsumer;
  */
 public final class CacheTrial {
 
-    /** A result of a trial. */
-    public enum Figure {
-        /** Share of the reads that load nothing, in percent. */
-        HITS,
+    /** Share of the reads that load their value, in percent. */
+    private static final Figure MISSES = new Figure("Misses, %");
 
-        /** Share of the reads that return a value which has been changed, in percent. */
-        STALE_READS,
+    /** Share of the reads that return a value which has been changed, in percent. */
+    private static final Figure STALE_READS = new Figure("Stale reads, %");
 
-        /** Median time from the begin of a change until a reader no longer returns the old value, in milliseconds. */
-        MILLIS,
+    /** Median time from the begin of a change until a reader no longer returns the old value, in milliseconds. */
+    private static final Figure MILLIS = new Figure("Median delay, ms");
 
-        /** The 99th percentile of that time. */
-        P99_MILLIS,
+    /** The 99th percentile of that time. */
+    private static final Figure P99_MILLIS = new Figure("99th percentile, ms");
 
-        /** Bytes on the loopback interface for each change, with the headers of TCP. */
-        BYTES,
+    /** Bytes on the loopback interface for each change, with the headers of TCP. */
+    private static final Figure BYTES = new Figure("Bytes per eviction");
 
-        /** Changes per second in the slowest phase. */
-        RATE
-    }
+    /** Changes per second in the slowest phase. */
+    private static final Figure RATE = new Figure("Evictions per second");
 
     /** Length of a phase. There are as many keys as it has changes. */
-    public static final int PHASE_SECONDS = 10;
+    private static final int PHASE_SECONDS = 10;
 
-    private static final int TURNS = 3;
     private static final int INSTANCES = 3;
     private static final int READS_PER_CHANGE = 20;
 
@@ -75,7 +69,7 @@ public final class CacheTrial {
     /** The number of changes of each key, which is also its value. */
     private final int[] versions;
 
-    private final Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    private final Map<Figure, Double> figures = new LinkedHashMap<>();
     private long staleReads;
 
     /** A change that a reader has not applied yet. */
@@ -90,18 +84,14 @@ public final class CacheTrial {
         this.versions = new int[keys];
     }
 
-    /** Measures libraries in turn. For each trial, the command {@code cache-trial} runs in a new JVM. */
-    public static Map<CacheLibrary, Turns<Figure>> inTurn(
-            List<CacheLibrary> libraries, int rate, Jvm jvm, Consumer<String> progress) throws IOException {
-        return Turns.measure(libraries, TURNS, (library, turn) -> {
-            progress.accept("caches: run " + turn + " of " + TURNS + ", " + library.description());
-            return jvm.figures(
-                    Figure.class, List.of("cache-trial", library.name(), "" + rate), Duration.ofMinutes(10), progress);
-        });
+    /** Arguments: the library, and the number of changes per second. */
+    public static void main(String[] args) throws IOException {
+        int rate = Integer.parseInt(args[1]);
+        measure(CacheLibrary.valueOf(args[0]), rate, rate * PHASE_SECONDS).forEach(Figure::print);
+        System.exit(0);
     }
 
-    /** Measures a library once, in this JVM, at this number of changes per second. */
-    public static Map<Figure, Double> measure(CacheLibrary library, int rate, int keys) throws IOException {
+    private static Map<Figure, Double> measure(CacheLibrary library, int rate, int keys) throws IOException {
         Map<String, String> database = new ConcurrentHashMap<>();
         List<NearCache> instances = new ArrayList<>();
         int port = Ports.free();
@@ -164,7 +154,7 @@ public final class CacheTrial {
             LockSupport.parkNanos(beginNanos + number * nanosPerChange - System.nanoTime());
             step.accept(number);
         }
-        figures.merge(Figure.RATE, keys * 1e9 / (System.nanoTime() - beginNanos), Math::min);
+        figures.merge(RATE, keys * 1e9 / (System.nanoTime() - beginNanos), Math::min);
     }
 
     private long misses() {
@@ -189,8 +179,8 @@ public final class CacheTrial {
             }
         });
         double reads = (double) (keys - unmeasured) * readers.size() * READS_PER_CHANGE;
-        figures.put(Figure.HITS, 100 - 100 * (misses() - missesAtBegin.get(0)) / reads);
-        figures.put(Figure.STALE_READS, 100 * staleReads / reads);
+        figures.put(MISSES, 100 * (misses() - missesAtBegin.get(0)) / reads);
+        figures.put(STALE_READS, 100 * staleReads / reads);
     }
 
     private void measureBytes() {
@@ -204,9 +194,7 @@ public final class CacheTrial {
             change(key);
         });
         if (readings.size() == 2) {
-            figures.put(
-                    Figure.BYTES,
-                    (double) readings.get(1).since(readings.get(0)).bytes() / (keys - 1 - unmeasured));
+            figures.put(BYTES, (double) readings.get(1).since(readings.get(0)).bytes() / (keys - 1 - unmeasured));
         }
     }
 
@@ -227,8 +215,8 @@ public final class CacheTrial {
             LockSupport.parkNanos(POLL_NANOS);
         }
         phase.join();
-        figures.put(Figure.MILLIS, new Spread(millis).median());
-        figures.put(Figure.P99_MILLIS, new Spread(millis).percentile(99));
+        figures.put(MILLIS, new Spread(millis).median());
+        figures.put(P99_MILLIS, new Spread(millis).percentile(99));
     }
 
     /** A delay ends when the read begins that returns the new value, so it does not include that load. */

@@ -1,29 +1,26 @@
 package io.fluxgossip.benchmarks.commands;
 
 import io.fluxgossip.benchmarks.caches.CacheTrial;
-import io.fluxgossip.benchmarks.clusters.ClusterRuns;
-import io.fluxgossip.benchmarks.clusters.Comparison;
-import io.fluxgossip.benchmarks.clusters.Course;
-import io.fluxgossip.benchmarks.clusters.Trial;
 import io.fluxgossip.benchmarks.crash.CrashTrial;
-import io.fluxgossip.benchmarks.edge.EdgeJvms;
-import io.fluxgossip.benchmarks.edge.EdgeRuns;
+import io.fluxgossip.benchmarks.edge.BurstTrial;
+import io.fluxgossip.benchmarks.edge.Load;
 import io.fluxgossip.benchmarks.endurance.Endurance;
-import io.fluxgossip.benchmarks.events.EventTrial;
-import io.fluxgossip.benchmarks.events.StalledSubscriber;
+import io.fluxgossip.benchmarks.gossip.GossipTables;
 import io.fluxgossip.benchmarks.gossip.GossipTrial;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
 import io.fluxgossip.benchmarks.journal.DurableWrites;
 import io.fluxgossip.benchmarks.journal.JournalCosts;
-import io.fluxgossip.benchmarks.jvm.FigureLine;
 import io.fluxgossip.benchmarks.jvm.Jvm;
+import io.fluxgossip.benchmarks.jvm.Runner;
 import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.ledger.Feature;
 import io.fluxgossip.benchmarks.ledger.FeatureLedger;
+import io.fluxgossip.benchmarks.ledger.ThinLineChart;
 import io.fluxgossip.benchmarks.libraries.CacheLibrary;
 import io.fluxgossip.benchmarks.libraries.Library;
 import io.fluxgossip.benchmarks.processes.Kind;
 import io.fluxgossip.benchmarks.processes.ProcessRuns;
+import io.fluxgossip.benchmarks.processes.ProcessTables;
 import io.fluxgossip.benchmarks.released.ReleaseRuns;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
 import io.fluxgossip.benchmarks.simulator.Cell;
@@ -34,32 +31,14 @@ import io.fluxgossip.benchmarks.simulator.Scenario;
 import io.fluxgossip.benchmarks.simulator.StrategyCosts;
 import io.fluxgossip.benchmarks.simulator.ZoneFailure;
 import io.fluxgossip.benchmarks.steps.StepTrial;
-import io.fluxgossip.benchmarks.tables.CacheTable;
-import io.fluxgossip.benchmarks.tables.ClusterTables;
-import io.fluxgossip.benchmarks.tables.CostTables;
-import io.fluxgossip.benchmarks.tables.CrashTable;
-import io.fluxgossip.benchmarks.tables.EdgeTables;
-import io.fluxgossip.benchmarks.tables.EnduranceTable;
-import io.fluxgossip.benchmarks.tables.EventTable;
-import io.fluxgossip.benchmarks.tables.GossipTables;
-import io.fluxgossip.benchmarks.tables.GrowthTable;
-import io.fluxgossip.benchmarks.tables.JmhTables;
-import io.fluxgossip.benchmarks.tables.JournalTable;
-import io.fluxgossip.benchmarks.tables.MatrixTable;
-import io.fluxgossip.benchmarks.tables.ModeTable;
-import io.fluxgossip.benchmarks.tables.Page;
-import io.fluxgossip.benchmarks.tables.ProcessTables;
-import io.fluxgossip.benchmarks.tables.ReleaseTable;
-import io.fluxgossip.benchmarks.tables.ScaleTables;
-import io.fluxgossip.benchmarks.tables.Section;
-import io.fluxgossip.benchmarks.tables.StepTable;
-import io.fluxgossip.benchmarks.tables.ThinLineChart;
-import io.fluxgossip.benchmarks.tables.ViewTables;
-import io.fluxgossip.benchmarks.tables.ZoneTable;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
+import io.fluxgossip.benchmarks.traffic.TrafficTrial;
 import io.fluxgossip.benchmarks.views.FilterRates;
 import io.fluxgossip.benchmarks.views.LiveMapReads;
 import io.fluxgossip.benchmarks.views.RecordHeap;
 import io.fluxgossip.benchmarks.views.ViewCosts;
+import io.fluxgossip.benchmarks.views.ViewTables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,22 +52,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.TypeConversionException;
 
-/** The command line: one method per command. Hidden commands are run by other commands, in new JVMs. */
+/** The command line: one method per command. */
 @Command(
         name = "benchmarks",
         description = "Benchmarks for Flux Gossip.",
@@ -109,7 +84,6 @@ public final class Main {
     static CommandLine commandLine() {
         Failures failures = new Failures();
         return new CommandLine(new Main())
-                .registerConverter(Library.class, Main::library)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setParameterExceptionHandler(failures)
@@ -155,6 +129,7 @@ public final class Main {
             int count = quick ? 1 : Objects.requireNonNullElse(turns, section == Section.PROCESSES ? 5 : 3);
             String command = "report --section " + section.name().toLowerCase(Locale.ROOT);
             String arguments = command + (quick ? " --quick" : " --turns " + count);
+            Runner runner = new Runner(count, progress);
             switch (section) {
                 case PROCESSES -> processes(nodes, count, null, out);
                 case SITUATIONS, SUSTAINED -> {
@@ -169,20 +144,19 @@ public final class Main {
                 case CRASH -> out.write(section, arguments, crash(quick, count, progress));
                 case CLUSTER16, CLUSTER64 -> {
                     int size = section == Section.CLUSTER16 ? 16 : 64;
-                    out.write(
-                            section,
-                            quick ? arguments : command,
-                            GossipTables.of(size, GossipTrial.ofAll(size, quick, progress)));
+                    Map<String, Turns> results = new Runner(1, progress)
+                            .measure(
+                                    GossipTrial.systems(),
+                                    _ -> new Jvm(GossipTrial.class, "128m"),
+                                    "" + size,
+                                    quick ? "10" : "1");
+                    out.write(section, quick ? arguments : command, GossipTables.of(size, results));
                 }
-                case BURSTS ->
-                    out.write(
-                            section,
-                            arguments,
-                            EdgeTables.bursts(new EdgeJvms(count, jvm(), progress).measureBursts()));
-                case TRAFFIC -> out.write(section, arguments, traffic(quick, count, progress));
+                case BURSTS -> out.write(section, arguments, bursts(runner));
+                case TRAFFIC -> out.write(section, arguments, traffic(quick, runner));
                 case MEMORY -> {
-                    String heap = JmhTables.heap(new JmhRuns(JmhRuns.Size.QUICK, List.of(), progress).measure());
-                    out.write(section, arguments, heap + "\n" + journalTable(quick, count, progress));
+                    String heap = JmhRuns.heapText(new JmhRuns(JmhRuns.Size.QUICK, List.of(), progress).measure());
+                    out.write(section, arguments, heap + "\n" + journalTable(quick, runner));
                 }
             }
         }
@@ -192,21 +166,39 @@ public final class Main {
         CrashTrial trial = new CrashTrial(quick ? 100_000 : 1_000_000, Duration.ofSeconds(quick ? 15 : 60), progress);
         Map<String, Optional<Path>> jars = new TreeMap<>(Map.of("flux", Optional.empty()));
         Library.baselineJar().ifPresent(jar -> jars.put(Library.BASELINE.name(), Optional.of(jar)));
-        return CrashTable.of(
-                trial.keys(),
-                Turns.measure(
-                        List.copyOf(jars.keySet()),
-                        turns,
-                        (name, turn) -> trial.measure(jars.getOrDefault(name, Optional.empty()))));
+        Map<String, Turns> results = Turns.measure(
+                List.copyOf(jars.keySet()),
+                turns,
+                (name, _) -> trial.measure(jars.getOrDefault(name, Optional.empty())));
+        return Table.byContender(
+                        "Members with " + NumberText.count(trial.keys()) + " keys", results, name -> "`" + name + "`")
+                .toString();
     }
 
-    private static String traffic(boolean quick, int turns, Consumer<String> progress) throws IOException {
-        ClusterRuns runs = new ClusterRuns(jvm(), progress);
-        List<Library> libraries =
-                Library.allNamed("flux", "jgroups tuned", "hazelcast tuned", "pekko", "scalecube", "redis");
-        return ClusterTables.traffic(Turns.measure(
-                        libraries, turns, (library, turn) -> runs.trial(library, 5, Course.TRAFFIC, false)))
-                + "\n" + ScaleTables.idleTraffic(new ScaleRuns(quick, progress).idleNodes());
+    private static String bursts(Runner runner) throws IOException {
+        List<String> loads = BurstTrial.LOADS.stream().map(Load::toString).toList();
+        return Table.byContender("Burst between two nodes", runner.measure(BurstTrial.class, loads), load -> load)
+                .toString();
+    }
+
+    private static String traffic(boolean quick, Runner runner) throws IOException {
+        List<String> libraries =
+                installed(List.of("flux", "jgroups tuned", "hazelcast tuned", "pekko", "scalecube", "redis"));
+        Map<String, Turns> results = runner.measure(TrafficTrial.class, libraries);
+        return Table.byContender(
+                        "Library",
+                        results,
+                        name -> "`" + name + "`: " + Library.named(name).settings()) + "\n"
+                + ScaleRuns.idleTraffic(new ScaleRuns(quick, runner.progress()).idleNodes());
+    }
+
+    private static String journalTable(boolean quick, Runner runner) throws IOException {
+        int entries = quick ? 50_000 : 1_000_000;
+        Map<String, Turns> results =
+                runner.measure(List.of("Value"), _ -> new Jvm(JournalCosts.class, "6g"), "" + entries);
+        return Table.byFigure(
+                        "Durable topic, " + NumberText.count(entries) + " entries of 80 B, synced each second", results)
+                .toString();
     }
 
     @Command(
@@ -258,114 +250,6 @@ public final class Main {
     }
 
     @Command(
-            description =
-                    "Measure the replicated maps of this project and of other libraries, with all nodes in one JVM:"
-                            + " delay, updates per second, bytes, joining and memory.")
-    void clusters(
-            @Option(
-                            names = "--nodes",
-                            split = ",",
-                            paramLabel = "<n>",
-                            description =
-                                    "Sizes of clusters, 2 to 64 (default: 5,16,32; with --quick 5,16). Joining and a"
-                                            + " stalled subscriber are measured in the smallest.")
-                    @Nullable
-                    List<Integer> nodes,
-            @Option(
-                            names = "--peer",
-                            paramLabel = "<peer>",
-                            description =
-                                    "Library to measure, such as jgroups or 'flux direct'; can be repeated (default:"
-                                            + " flux and all other libraries).")
-                    @Nullable
-                    List<Library> peers,
-            @Option(names = "--quick", description = "Run shorter trials.") boolean quick,
-            @Option(
-                            names = "--turns",
-                            description =
-                                    "Also run flux and the best other library five times in turn, and report ratios"
-                                            + " with ranges.")
-                    boolean turns,
-            @Mixin Output out)
-            throws IOException {
-        List<Integer> sizes = sizes(nodes != null ? nodes : quick ? List.of(5, 16) : List.of(5, 16, 32), out);
-        List<Library> compared = Library.ALL.stream()
-                .filter(library -> library.equals(Library.FLUX) || !library.isFlux())
-                .toList();
-        ClusterRuns runs = new ClusterRuns(jvm(), out.start());
-        List<ClusterRuns.Result> results =
-                runs.measure(peers == null ? compared : peers, sizes, quick ? Course.QUICK : Course.FULL);
-        out.write(ClusterTables.of(results)
-                + ClusterTables.inTurn(runs.compare(turns ? Comparison.among(results) : List.of())));
-    }
-
-    @Command(hidden = true, description = "Measure one cluster in this JVM, and print one NAME=value per line.")
-    void trial(
-            @Option(names = "--peer", required = true, paramLabel = "<peer>") Library peer,
-            @Option(names = "--nodes", required = true, paramLabel = "<n>") int nodes,
-            @Option(names = "--length", paramLabel = "<length>", defaultValue = "FULL") Course course,
-            @Option(names = "--all", description = "Also measure joining and a stalled subscriber.") boolean all)
-            throws Exception {
-        new Trial(peer, nodes, course, jvm(), FigureLine::print).measure(all);
-    }
-
-    @Command(hidden = true, description = "Join the cluster of another process, and exit when all keys are held.")
-    void member(
-            @Option(names = "--peer", required = true, paramLabel = "<peer>") Library peer,
-            @Option(names = "--port", required = true, paramLabel = "<port>") int port,
-            @Option(names = "--before", required = true, paramLabel = "<n>") int before,
-            @Option(names = "--keys", required = true, paramLabel = "<n>") int keys)
-            throws Exception {
-        Trial.joinAsProcess(peer, before, port, keys);
-    }
-
-    @Command(
-            description = "Measure events from one node to the subscribers of all nodes, for this project and other"
-                    + " libraries in turn. Each run has one JVM. Takes about 40 minutes.")
-    void events(
-            @Option(
-                            names = "--nodes",
-                            split = ",",
-                            paramLabel = "<n>",
-                            defaultValue = "5,16",
-                            description = "Sizes of clusters, 2 to 64 (default: 5,16).")
-                    List<Integer> nodes,
-            @Option(
-                            names = "--runs",
-                            paramLabel = "<n>",
-                            defaultValue = "10",
-                            description = "Runs of each library (default: 10).")
-                    int runs,
-            @Option(
-                            names = "--peer",
-                            paramLabel = "<peer>",
-                            description =
-                                    "Library to measure; can be repeated (default: flux, jgroups, hazelcast, pekko and"
-                                            + " redis, which needs redis-server).")
-                    @Nullable
-                    List<String> peers,
-            @Mixin Output out)
-            throws IOException {
-        List<Library> libraries = peers == null
-                ? Library.allNamed("flux", "jgroups", "hazelcast", "pekko", "redis")
-                : libraries(peers, library -> library.events() != null, out);
-        Consumer<String> progress = out.start();
-        StringJoiner tables = new StringJoiner("\n");
-        for (int size : sizes(nodes, out)) {
-            tables.add(EventTable.of(size, EventTrial.inTurn(libraries, size, runs, jvm(), progress)));
-        }
-        out.write(tables.toString());
-    }
-
-    @Command(name = "event-trial", hidden = true, description = "Measure events in one cluster in this JVM.")
-    void eventTrial(
-            @Option(names = "--peer", required = true, paramLabel = "<peer>") Library peer,
-            @Option(names = "--nodes", required = true, paramLabel = "<n>") int nodes)
-            throws Exception {
-        EventTrial.measure(peer, nodes).forEach(FigureLine::print);
-    }
-
-    @Command(
             description = "Measure hit rate, delay and bytes of caches under evictions, against Hazelcast and Redis,"
                     + " which needs redis-server. Takes 10 minutes.")
     void caches(
@@ -385,12 +269,11 @@ public final class Main {
             throws IOException {
         out.require(rate >= 10 && rate <= 10_000, "--rate must be 10 to 10,000, was " + rate);
         List<CacheLibrary> libraries = peers == null ? List.of(CacheLibrary.values()) : peers;
-        out.write(CacheTable.of(CacheTrial.inTurn(libraries, rate, jvm(), out.start())));
-    }
-
-    @Command(name = "cache-trial", hidden = true, description = "Measure the caches of one library in this JVM.")
-    void cacheTrial(@Parameters CacheLibrary peer, @Parameters int rate) throws IOException {
-        CacheTrial.measure(peer, rate, rate * CacheTrial.PHASE_SECONDS).forEach(FigureLine::print);
+        Map<String, Turns> results = new Runner(3, out.start())
+                .measure(CacheTrial.class, libraries.stream().map(Enum::name).toList(), "" + rate);
+        out.write(Table.byContender(
+                        "Cache", results, name -> CacheLibrary.valueOf(name).description())
+                .toString());
     }
 
     @Command(
@@ -398,12 +281,9 @@ public final class Main {
                     + " plain topic, an ordered one, with a cluster key, and with Redis if it is installed. Takes five"
                     + " minutes.")
     void steps(@Mixin Output out) throws IOException {
-        out.write(StepTable.of(StepTrial.inTurn(/* turns= */ 3, jvm(), out.start())));
-    }
-
-    @Command(name = "step-trial", hidden = true, description = "Measure the steps of one library in this JVM.")
-    void stepTrial(@Parameters String peer) throws Exception {
-        StepTrial.measure(Library.named(peer), Duration.ofSeconds(1)).forEach(FigureLine::print);
+        List<String> libraries = installed(List.of("flux", "flux ordered", "flux key", "redis"));
+        out.write(Table.byFigure("Step", new Runner(3, out.start()).measure(StepTrial.class, libraries))
+                .toString());
     }
 
     @Command(
@@ -413,16 +293,6 @@ public final class Main {
         FeatureLedger ledger = new FeatureLedger();
         Feature.all().forEach(ledger::measure);
         System.out.print(ledger);
-    }
-
-    @Command(
-            name = "event-stall",
-            description =
-                    "Measure heap and rate of events with and without a subscriber that requests nothing, in turn."
-                            + " Takes 3 minutes.")
-    void eventStall(@Mixin Output out) throws IOException {
-        out.start();
-        out.write(EventTable.ofStall(new StalledSubscriber().measure()));
     }
 
     @Command(
@@ -448,29 +318,12 @@ public final class Main {
 
     // Flux Gossip alone
 
-    @Command(
-            description =
-                    "Measure updates between two nodes over loopback, in turn with two nodes that use TLS, and with"
-                            + " plain RSocket and TCP that carry the same bytes. Uses five JVMs in sequence, and takes"
-                            + " several minutes.")
-    void edge(@Option(names = "--quick", description = "Use one JVM; takes a minute.") boolean quick, @Mixin Output out)
-            throws IOException {
-        out.write(EdgeTables.of(new EdgeJvms(quick ? 1 : 5, jvm(), out.start()).measure()));
-    }
-
-    @Command(name = "edge-trial", hidden = true, description = "Measure edge in this JVM, and print the medians.")
-    void edgeTrial(@Option(names = "--bursts", description = "Measure only what report shows.") boolean bursts)
-            throws Exception {
-        EdgeRuns runs = new EdgeRuns(EdgeRuns.Size.FULL, System.err::println);
-        EdgeJvms.print(bursts ? runs.measureBursts() : runs.measure(), System.out::println);
-    }
-
     @Command(description = "Measure time and allocations of single operations with JMH, and the heap per entry.")
     void jmh(
             @Option(names = "--quick", description = "Run few, short iterations; takes some minutes.") boolean quick,
             @Mixin Output out)
             throws Exception {
-        out.write(JmhTables.of(
+        out.write(JmhRuns.table(
                 new JmhRuns(quick ? JmhRuns.Size.QUICK : JmhRuns.Size.FULL, JmhRuns.ALL, out.start()).measure()));
     }
 
@@ -480,7 +333,7 @@ public final class Main {
                             + " sequence. Takes five minutes.")
     void journal(@Option(names = "--quick", description = "Use 50,000 entries.") boolean quick, @Mixin Output out)
             throws IOException {
-        out.write(journalTable(quick, 5, out.start()));
+        out.write(journalTable(quick, new Runner(5, out.start())));
     }
 
     @Command(
@@ -490,13 +343,7 @@ public final class Main {
             @Option(names = "--quick", description = "Measure each load for half a second.") boolean quick,
             @Mixin Output out)
             throws IOException {
-        out.write(
-                JournalTable.ofWrites(new DurableWrites(Duration.ofMillis(quick ? 500 : 8_000)).measure(out.start())));
-    }
-
-    private static String journalTable(boolean quick, int turns, Consumer<String> progress) throws IOException {
-        int entries = quick ? 50_000 : 1_000_000;
-        return JournalTable.of(entries, JournalCosts.measure(entries, turns, progress));
+        out.write(DurableWrites.table(new DurableWrites(Duration.ofMillis(quick ? 500 : 8_000)).measure(out.start())));
     }
 
     @Command(
@@ -506,7 +353,7 @@ public final class Main {
     int endurance(@Option(names = "--quick", description = "Run for 20 seconds.") boolean quick, @Mixin Output out)
             throws Exception {
         Endurance.Result result = new Endurance(Duration.ofSeconds(quick ? 20 : 120), out.start()).measure();
-        out.write(EnduranceTable.of(result));
+        out.write(Endurance.table(result));
         return result.refused() == 0 && result.lost() == 0 ? 0 : 1;
     }
 
@@ -518,7 +365,7 @@ public final class Main {
             @Option(names = "--quick", description = "Leave out the largest size of each kind.") boolean quick,
             @Mixin Output out)
             throws IOException {
-        out.write(ScaleTables.of(new ScaleRuns(quick, out.start()).measure()));
+        out.write(ScaleRuns.tables(new ScaleRuns(quick, out.start()).measure()));
     }
 
     @Command(
@@ -537,7 +384,7 @@ public final class Main {
         if (build.waitFor() != 0) {
             throw new IOException("the last release could not be built");
         }
-        out.write(ReleaseTable.of(new ReleaseRuns(Path.of(folder), progress).measure()));
+        out.write(new ReleaseRuns(Path.of(folder), progress).measure());
     }
 
     // Simulations
@@ -554,7 +401,7 @@ public final class Main {
                             .map(mode -> ModeCosts.measure(load, mode.getValue()))
                             .toList());
         }
-        out.write(ModeTable.of(results));
+        out.write(ModeCosts.tables(results));
     }
 
     @Command(
@@ -577,7 +424,8 @@ public final class Main {
             @Mixin Output out)
             throws IOException {
         out.start();
-        out.write(CostTables.of(new StrategyCosts(quick ? Scenario.few() : Scenario.all(), out.err()).measure()));
+        out.write(
+                StrategyCosts.tables(new StrategyCosts(quick ? Scenario.few() : Scenario.all(), out.err()).measure()));
     }
 
     @Command(
@@ -593,7 +441,7 @@ public final class Main {
         List<Matrix.Row> rows = new Matrix(
                         cells, row -> progress.accept(done.incrementAndGet() + "/" + cells.size() + " " + row.cell()))
                 .measure();
-        out.write(MatrixTable.of(rows));
+        out.write(Matrix.table(rows).toString());
         List<Matrix.Row> over = rows.stream().filter(row -> !row.holds()).toList();
         over.forEach(row -> progress.accept("over the bound of " + row.bound() + " bytes: " + row));
         return over.isEmpty() ? 0 : 1;
@@ -619,15 +467,11 @@ public final class Main {
             zones.add(ZoneFailure.measure(2_000, ZoneFailure.Kind.PROCESSES_END));
         }
         List<Growth.Row> rows = growth.measure();
-        out.write(GrowthTable.of(rows) + "\n" + ZoneTable.of(zones));
+        out.write(Growth.table(rows) + "\n" + ZoneFailure.table(zones));
         Page page = out.page();
         if (page != null) {
-            Files.writeString(page.picture(), GrowthTable.picture(rows));
+            Files.writeString(page.picture(), Growth.picture(rows));
         }
-    }
-
-    private static Jvm jvm() {
-        return new Jvm(Main.class);
     }
 
     // Arguments
@@ -638,36 +482,28 @@ public final class Main {
         return sizes;
     }
 
-    private static Library library(String name) {
-        if (Library.ALL.stream().map(Library::name).noneMatch(name::equals)) {
-            throw new TypeConversionException("there is no peer '" + name + "'; choose from " + Library.ALL);
-        }
-        return Library.named(name);
+    /** Leaves Redis out if its server is not installed. */
+    private static List<String> installed(List<String> libraries) {
+        return libraries.stream()
+                .filter(name ->
+                        !Library.named(name).isRedis() || Library.redisVersion().isPresent())
+                .toList();
     }
 
-    /** Returns the named libraries. Each must satisfy the condition. */
-    private static List<Library> libraries(List<String> names, Predicate<Library> condition, Output out) {
-        List<String> valid =
-                Library.ALL.stream().filter(condition).map(Library::name).toList();
+    /** Returns the installed libraries with these names, and any baseline. */
+    private static List<Library> inProcesses(List<String> names, Output out) {
+        List<String> valid = Library.ALL.stream()
+                .filter(library -> library.spansProcesses() || library.isRedis())
+                .map(Library::name)
+                .toList();
         names.forEach(name ->
                 out.require(valid.contains(name), "--peer: there is no library '" + name + "'; choose from " + valid));
-        return names.stream().distinct().map(Library::named).toList();
-    }
-
-    /** Returns the libraries with these names and any baseline, without Redis if its server is not installed. */
-    private static List<Library> inProcesses(List<String> names, Output out) {
-        List<Library> libraries = new ArrayList<>(libraries(names, Main::isMeasuredInProcesses, out));
+        List<Library> libraries = new ArrayList<>(
+                installed(names).stream().distinct().map(Library::named).toList());
         Library.baselineJar().ifPresent(jar -> {
             out.require(Files.isRegularFile(jar), "-Dbaseline.jar: there is no file '" + jar + "'");
             libraries.add(Library.BASELINE);
         });
-        return libraries.stream()
-                .filter(library -> !library.isRedis() || Library.redisVersion().isPresent())
-                .toList();
-    }
-
-    private static boolean isMeasuredInProcesses(Library library) {
-        boolean hasStateAndEvents = (library.spansProcesses() || library.isRedis()) && library.events() != null;
-        return hasStateAndEvents || library.equals(Library.INLINE);
+        return libraries;
     }
 }

@@ -1,7 +1,5 @@
 package io.fluxgossip.benchmarks.commands;
 
-import io.fluxgossip.benchmarks.tables.Page;
-import io.fluxgossip.benchmarks.tables.Section;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.crash;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import java.io.IOException;
@@ -8,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,13 +25,10 @@ public record CrashTrial(int keys, Duration period, Consumer<String> progress) {
 
     private static final int MEMBERS = 5;
 
-    /** The results, in milliseconds and megabytes. */
-    public enum Figure {
-        QUIET_PUT,
-        CRASH_PUT,
-        QUIET_HEAP,
-        CRASH_HEAP
-    }
+    private static final Figure QUIET_PUT = new Figure("Longest `put` without a crash, ms");
+    private static final Figure CRASH_PUT = new Figure("After a crash, ms");
+    private static final Figure QUIET_HEAP = new Figure("Peak of live heap without a crash, MB");
+    private static final Figure CRASH_HEAP = new Figure("After a crash, MB");
 
     /**
      * Returns the figures that were measured before a process failed, if one did.
@@ -41,7 +39,7 @@ public record CrashTrial(int keys, Duration period, Consumer<String> progress) {
         Jvm own = new Jvm(WritingMember.class, "512m");
         Jvm jvm = otherBuild.map(own::preferring).orElse(own);
         String port = Integer.toString(Ports.free());
-        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        Map<Figure, Double> figures = new LinkedHashMap<>();
         List<Process> members = new ArrayList<>();
         try {
             for (int number = 0; number < MEMBERS; number++) {
@@ -49,12 +47,12 @@ public record CrashTrial(int keys, Duration period, Consumer<String> progress) {
                 progress.accept("crash: member " + number + " holds " + answerOf(members.get(number)) + " keys");
             }
             longestPutWithin(period.dividedBy(4), members); // The JIT compilers settle.
-            figures.put(Figure.QUIET_PUT, longestPutWithin(period, members));
+            figures.put(QUIET_PUT, longestPutWithin(period, members));
             killLast(members);
-            figures.put(Figure.CRASH_PUT, longestPutWithin(period, members));
-            figures.put(Figure.QUIET_HEAP, peakHeapOf(members.get(1), period.dividedBy(4)));
+            figures.put(CRASH_PUT, longestPutWithin(period, members));
+            figures.put(QUIET_HEAP, peakHeapOf(members.get(1), period.dividedBy(4)));
             killLast(members);
-            figures.put(Figure.CRASH_HEAP, peakHeapOf(members.get(1), period));
+            figures.put(CRASH_HEAP, peakHeapOf(members.get(1), period));
         } catch (IOException failure) {
             progress.accept("crash: " + failure.getMessage());
         } finally {

@@ -1,4 +1,4 @@
-/** Kills one of several processes that hold a large topic, and measures the others. Depends on {@code jvm}. */
+/** Kills one of several processes that hold a large topic, and measures the others. */
 @NullMarked
 package io.fluxgossip.benchmarks.crash;
 

@@ -1,5 +1,7 @@
 package io.fluxgossip.benchmarks.edge;
 
+import io.fluxgossip.benchmarks.tables.NumberText;
+
 /**
  * The updates of a measurement.
  *
@@ -16,8 +18,9 @@ public record Load(int updates, int keys, int valueBytes) {
         return KEY_BYTES + valueBytes;
     }
 
-    /** Returns whether each update has its own key. */
-    public boolean isDistinct() {
-        return keys == updates;
+    @Override
+    public String toString() {
+        return NumberText.count(updates) + " x " + NumberText.count(valueBytes) + " B, "
+                + (keys == updates ? "distinct" : NumberText.count(keys)) + " keys";
     }
 }

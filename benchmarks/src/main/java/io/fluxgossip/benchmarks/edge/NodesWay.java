@@ -5,7 +5,6 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.nio.ByteBuffer;
@@ -41,11 +40,7 @@ final class NodesWay implements Way {
                 .startNow(START);
         from = here.topic(SPEC);
         to = there.topic(SPEC);
-        carryOne(new Load(1, 1, 8));
-    }
-
-    Address address() {
-        return here.address();
+        carry(new Load(1, 1, 8));
     }
 
     private String key(int number) {
@@ -74,14 +69,6 @@ final class NodesWay implements Way {
             }
         }
         return end;
-    }
-
-    @Override
-    public long carryOne(Load load) throws TimeoutException {
-        byte[] value = nextValue(load);
-        String key = key(0);
-        from.put(key, value).subscribe();
-        return Waiting.spinning(() -> hasArrived(key));
     }
 
     private boolean hasArrived(String key) {

@@ -15,6 +15,7 @@ import io.rsocket.util.ByteBufPayload;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.Mono;
 
 /**
@@ -27,7 +28,7 @@ final class RSocketWay implements Way {
 
     private final CloseableChannel server;
     private final RSocket client;
-    private final Arrivals arrivals = new Arrivals();
+    private final AtomicLong received = new AtomicLong();
 
     RSocketWay() {
         server = Objects.requireNonNull(RSocketServer.create(SocketAcceptor.forFireAndForget(this::arrived))
@@ -42,7 +43,7 @@ final class RSocketWay implements Way {
 
     private Mono<Void> arrived(Payload payload) {
         payload.release();
-        arrivals.count(1);
+        received.setRelease(received.getPlain() + 1);
         return Mono.empty();
     }
 
@@ -54,18 +55,11 @@ final class RSocketWay implements Way {
 
     @Override
     public long carry(Load load) throws TimeoutException {
-        long awaited = arrivals.next(load.updates());
+        long awaited = received.get() + load.updates();
         for (int update = 0; update < load.updates(); update++) {
             send(load);
         }
-        return Waiting.until(() -> arrivals.have(awaited));
-    }
-
-    @Override
-    public long carryOne(Load load) throws TimeoutException {
-        long awaited = arrivals.next(1);
-        send(load);
-        return Waiting.spinning(() -> arrivals.have(awaited));
+        return Waiting.until(() -> received.get() >= awaited);
     }
 
     @Override

@@ -16,25 +16,12 @@ final class Waiting {
     static long until(BooleanSupplier condition) throws TimeoutException {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
-            check(deadline);
+            if (System.nanoTime() > deadline) {
+                throw new TimeoutException(
+                        "the updates have not arrived after " + TIMEOUT_NANOS / 1_000_000_000 + " s");
+            }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         return System.nanoTime();
-    }
-
-    /** Busy-waits, and returns the {@link System#nanoTime()} at which the condition held. */
-    static long spinning(BooleanSupplier condition) throws TimeoutException {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (!condition.getAsBoolean()) {
-            check(deadline);
-            Thread.onSpinWait();
-        }
-        return System.nanoTime();
-    }
-
-    private static void check(long deadline) throws TimeoutException {
-        if (System.nanoTime() > deadline) {
-            throw new TimeoutException("the updates have not arrived after " + TIMEOUT_NANOS / 1_000_000_000 + " s");
-        }
     }
 }

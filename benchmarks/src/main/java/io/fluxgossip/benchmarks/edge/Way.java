@@ -13,13 +13,5 @@ interface Way {
      */
     long carry(Load load) throws TimeoutException;
 
-    /**
-     * Sends one update, and busy-waits until it has arrived.
-     *
-     * @return the {@link System#nanoTime()} of the arrival
-     * @throws TimeoutException if the update has not arrived after 20 seconds
-     */
-    long carryOne(Load load) throws TimeoutException;
-
     void close();
 }

@@ -1,4 +1,4 @@
-/** Compares two nodes with their lower bounds, RSocket and plain TCP over loopback. Depends on {@code jvm} only. */
+/** Compares two nodes with their lower bound, plain RSocket over loopback. */
 @NullMarked
 package io.fluxgossip.benchmarks.edge;
 

@@ -9,6 +9,8 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.benchmarks.jvm.Heap;
 import io.fluxgossip.benchmarks.jvm.Spread;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -170,5 +172,20 @@ public final class Endurance {
                                 || !subscriberValues.stream()
                                         .allMatch(values -> entry.getValue().equals(values.get(entry.getKey()))))
                 .count();
+    }
+
+    /** Returns a table with one row for each tenth of the time. */
+    public static String table(Result result) {
+        Table table = new Table("until", "updates", "heap", "direct memory", "seen, p50", "p99");
+        result.parts()
+                .forEach(part -> table.row(
+                        part.until().toSeconds() + " s",
+                        NumberText.number(part.rate()) + "/s",
+                        NumberText.bytes((double) part.heapBytes()),
+                        NumberText.bytes((double) part.directBytes()),
+                        NumberText.number(part.p50()) + " ms",
+                        NumberText.number(part.p99()) + " ms"));
+        return table + "\nRefused: " + NumberText.count(result.refused()) + ". Lost: " + NumberText.count(result.lost())
+                + ".\n";
     }
 }

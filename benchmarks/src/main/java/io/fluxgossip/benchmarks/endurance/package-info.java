@@ -1,4 +1,4 @@
-/** Keeps nodes at full load for minutes, and reports their memory and delay over time. Depends on {@code jvm}. */
+/** Keeps nodes at full load for minutes, and reports their memory and delay over time. */
 @NullMarked
 package io.fluxgossip.benchmarks.endurance;
 

@@ -2,7 +2,7 @@ package io.fluxgossip.benchmarks.gossip;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fluxgossip.benchmarks.jvm.FigureLine;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Loopback;
 import io.fluxgossip.benchmarks.jvm.Ports;
@@ -13,14 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -76,7 +72,7 @@ public final class GossipTrial implements AutoCloseable {
         }
 
         double unlessSaturated(double time) {
-            return cpuPercent() >= SATURATED_PERCENT ? Figure.SATURATED : time;
+            return cpuPercent() >= SATURATED_PERCENT ? GossipTables.SATURATED : time;
         }
     }
 
@@ -100,56 +96,37 @@ public final class GossipTrial implements AutoCloseable {
         return Math.max(1, BUSY_DELIVERIES / nodes);
     }
 
-    /** Measures each system once, in a new JVM. Leaves Serf out if it is not installed. */
-    public static Map<Library, Map<Figure, Double>> ofAll(int nodes, boolean quick, Consumer<String> progress)
-            throws IOException {
-        Map<Library, Map<Figure, Double>> results = new LinkedHashMap<>();
-        for (Library library : Library.allNamed(
-                "flux",
-                "flux key",
-                "flux fast detection",
-                "serf",
-                "serf local",
-                "scalecube",
-                "scalecube local",
-                "pekko",
-                "pekko tuned",
-                "jgroups",
-                "jgroups tuned")) {
-            if (!library.name().startsWith("serf") || Library.serfVersion().isPresent()) {
-                results.put(
-                        library,
-                        of(library, nodes, quick, line -> progress.accept(nodes + " nodes, " + library + ": " + line)));
-            }
-        }
-        return results;
+    /** Returns the systems that are compared, without Serf if it is not installed. */
+    public static List<String> systems() {
+        return Stream.of(
+                        "flux",
+                        "flux key",
+                        "flux fast detection",
+                        "serf",
+                        "serf local",
+                        "scalecube",
+                        "scalecube local",
+                        "pekko",
+                        "pekko tuned",
+                        "jgroups",
+                        "jgroups tuned")
+                .filter(name ->
+                        !name.startsWith("serf") || Library.serfVersion().isPresent())
+                .toList();
     }
 
-    private static Map<Figure, Double> of(Library library, int nodes, boolean quick, Consumer<String> progress)
-            throws IOException {
-        progress.accept("starting");
-        // Some systems need a range of ports. A namespace has a free one below those that outgoing connections use.
-        int port = Jvm.ISOLATES_NETWORK ? 20_000 : Ports.free();
-        List<String> arguments = List.of(library.name(), "" + nodes, "" + port, quick ? "10" : "1");
-        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        Consumer<String> lines = progress.andThen(line -> FigureLine.read(line, Figure.class, figures));
-        if (!new Jvm(GossipTrial.class, "128m").run(arguments, Duration.ofMinutes(9), lines)) {
-            progress.accept("the trial has failed or timed out");
-        }
-        return figures;
-    }
-
-    /** Arguments: library, number of nodes, port of node 0, divisor of the durations. Prints the figures. */
+    /** Arguments: library, number of nodes, divisor of the durations. Prints the figures. */
     public static void main(String[] args) throws IOException, InterruptedException {
         String library = args[0];
         int nodes = Integer.parseInt(args[1]);
-        int port = Integer.parseInt(args[2]);
+        // Some systems need a range of ports. A namespace has a free one below those that outgoing connections use.
+        int port = Jvm.ISOLATES_NETWORK ? 20_000 : Ports.free();
         ProcessHandle.current().parent().ifPresent(parent -> {
             Future<?> _ = parent.onExit().thenRun(() -> System.exit(1));
         });
-        try (GossipTrial trial = new GossipTrial(library, nodes, Integer.parseInt(args[3]))) {
+        try (GossipTrial trial = new GossipTrial(library, nodes, Integer.parseInt(args[2]))) {
             double seconds = trial.form(port, _ -> List.of());
-            FigureLine.print(Figure.START, seconds);
+            GossipTables.START.print(seconds);
             if (Double.isInfinite(seconds)) {
                 return;
             }
@@ -157,7 +134,7 @@ public final class GossipTrial implements AutoCloseable {
             trial.measureFailures();
         }
         if (!library.startsWith("serf")) {
-            FigureLine.print(Figure.CACHED_START, startWithAotCache(library, nodes, port));
+            GossipTables.CACHED_START.print(startWithAotCache(library, nodes, port));
         }
     }
 
@@ -213,15 +190,15 @@ public final class GossipTrial implements AutoCloseable {
         Usage before = usage();
         Thread.sleep(30_000 / shortening);
         Usage idle = usage().since(before);
-        FigureLine.print(Figure.IDLE_BYTES, idle.bytes * 1e9 / idle.nanos / nodes);
-        FigureLine.print(Figure.IDLE_CPU, idle.cpuPercent());
+        GossipTables.IDLE_BYTES.print(idle.bytes * 1e9 / idle.nanos / nodes);
+        GossipTables.IDLE_CPU.print(idle.cpuPercent());
         return idle;
     }
 
     private void measureWrites(Usage idle) throws InterruptedException {
         write(busyRate(nodes), 64); // The warm-up.
         Load slow = write(1, 10);
-        FigureLine.print(Figure.SLOW_MEDIAN, slow.percentile(50));
+        GossipTables.SLOW_MEDIAN.print(slow.percentile(50));
 
         Usage before = usage();
         Load busy = write(busyRate(nodes), 100);
@@ -229,11 +206,11 @@ public final class GossipTrial implements AutoCloseable {
         Usage all = usage().since(before);
         double bytes = all.bytes - idle.bytes * all.nanos / idle.nanos;
         int deliveries = (slow.millis.size() + busy.millis.size()) * (nodes - 1);
-        FigureLine.print(Figure.BUSY_MEDIAN, busy.percentile(50));
-        FigureLine.print(Figure.BUSY_LONGEST, busy.percentile(100));
-        FigureLine.print(Figure.BUSY_CPU, busy.usage.cpuPercent());
-        FigureLine.print(Figure.BYTES, bytes > 0 ? bytes / busy.millis.size() / nodes : Double.NaN);
-        FigureLine.print(Figure.MISSING, 100.0 * (slow.missing + busy.missing) / deliveries);
+        GossipTables.BUSY_MEDIAN.print(busy.percentile(50));
+        GossipTables.BUSY_LONGEST.print(busy.percentile(100));
+        GossipTables.BUSY_CPU.print(busy.usage.cpuPercent());
+        GossipTables.BYTES.print(bytes > 0 ? bytes / busy.millis.size() / nodes : Double.NaN);
+        GossipTables.MISSING.print(100.0 * (slow.missing + busy.missing) / deliveries);
     }
 
     /** Lets the nodes write in rotation, and waits for the deliveries. */
@@ -258,18 +235,18 @@ public final class GossipTrial implements AutoCloseable {
 
     /** A failure is measured only if all nodes agree on the members before it. */
     private void measureFailures() throws IOException, InterruptedException {
-        FigureLine.print(Figure.FALSE_ALARMS, observations.removals());
+        GossipTables.FALSE_ALARMS.print(observations.removals());
         if (!observations.agreeOn(nodes)) {
             return;
         }
         hosts.remove(2).destroyForcibly();
-        if (measureDetection(Figure.CRASH_SUSPECTED, Figure.CRASH, nodes - 1)) {
+        if (measureDetection(GossipTables.CRASH_SUSPECTED, GossipTables.CRASH, nodes - 1)) {
             String pids =
                     processesOf(hosts.get(1)).map(process -> "" + process.pid()).collect(Collectors.joining(" "));
             // The script kills the processes when its stdin ends, since they cannot notice that themselves.
             String script = "trap '' HUP INT TERM; kill -STOP %1$s; read end; kill -KILL %1$s".formatted(pids);
             Process pause = new ProcessBuilder("sh", "-c", script).start();
-            measureDetection(Figure.PAUSE_SUSPECTED, Figure.PAUSE, nodes - 2);
+            measureDetection(GossipTables.PAUSE_SUSPECTED, GossipTables.PAUSE, nodes - 2);
             pause.getOutputStream().close();
             pause.waitFor();
         }
@@ -290,7 +267,7 @@ public final class GossipTrial implements AutoCloseable {
 
     private void printTime(Figure figure, Usage before, boolean hasEnded) {
         Usage usage = usage().since(before);
-        FigureLine.print(figure, usage.unlessSaturated(hasEnded ? usage.nanos / 1e9 : Double.POSITIVE_INFINITY));
+        figure.print(usage.unlessSaturated(hasEnded ? usage.nanos / 1e9 : Double.POSITIVE_INFINITY));
     }
 
     private void send(int node, String command) {

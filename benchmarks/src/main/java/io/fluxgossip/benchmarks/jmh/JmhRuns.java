@@ -1,6 +1,8 @@
 package io.fluxgossip.benchmarks.jmh;
 
 import io.fluxgossip.benchmarks.jvm.Spread;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -148,5 +150,21 @@ public final class JmhRuns {
                 .map(benchmark::getParam)
                 .forEach(value -> text.append(' ').append(value));
         return text.toString();
+    }
+
+    public static String table(Results results) {
+        Table table = new Table("Benchmark", "Score", "Error (99.9 %)", "Allocated, B");
+        results.rows()
+                .forEach(row -> table.row(
+                        "`" + row.name() + "`",
+                        NumberText.measured(row.score()) + " " + row.unit(),
+                        NumberText.measured(row.error()),
+                        NumberText.measured(row.allocated())));
+        return table + "\n" + heapText(results);
+    }
+
+    public static String heapText(Results results) {
+        return "An entry with a key of 16 B and a value of 64 B takes " + NumberText.spread(results.heapWritten())
+                + " B of heap on its writer, and " + NumberText.spread(results.heapReceived()) + " B on other nodes.\n";
     }
 }

@@ -1,4 +1,4 @@
-/** JMH benchmarks, their runner, and the measurement of heap per entry. Depends on {@code jvm} only. */
+/** JMH benchmarks, their runner, and the measurement of heap per entry. */
 @NullMarked
 package io.fluxgossip.benchmarks.jmh;
 

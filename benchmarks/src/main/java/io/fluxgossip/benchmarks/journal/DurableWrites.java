@@ -6,6 +6,8 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.libraries.Library;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
@@ -175,5 +177,15 @@ public final class DurableWrites {
                 .filter(line -> line.startsWith(counter))
                 .mapToLong(line -> Long.parseLong(line.substring(counter.length())))
                 .sum();
+    }
+
+    /** Formats the rates and bytes of writes that wait for the disk. */
+    public static String table(List<Row> rows) {
+        Table table = new Table("Durable writes of 80 B", "Writes a second", "Bytes to disk per write");
+        rows.forEach(row -> table.row(
+                row.load(),
+                NumberText.count(Math.round(row.writesPerSecond())),
+                NumberText.count(Math.round(row.bytesPerWrite()))));
+        return table.toString();
     }
 }

@@ -3,17 +3,11 @@ package io.fluxgossip.benchmarks.journal;
 import com.sun.management.OperatingSystemMXBean;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
-import io.fluxgossip.benchmarks.jvm.FigureLine;
-import io.fluxgossip.benchmarks.jvm.Jvm;
-import io.fluxgossip.benchmarks.jvm.Turns;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
 
@@ -29,29 +23,17 @@ public final class JournalCosts {
     /** Pause that lets the journal be written, which happens once a second. */
     private static final Duration REST = Duration.ofMillis(1_500);
 
-    /** A result of one turn. */
-    public enum Figure {
-        MANY_KEYS("Write rate to %,d keys, relative to no journal"),
-        FILE_OPEN("File size / data after many overwrites, running"),
-        FILE_CLOSED("File size / data after closing"),
-        READING("CPU time to read the file, s"),
-        CATCHING_UP("Overhead of catching up on 1,000 entries, KiB"),
-        RESTART("Sent per pair when all 5 nodes restart, KiB"),
-        SMALL_FILE("80 kB of data, one write of 80 B a second: largest file, MB"),
-        SMALL_WRITTEN("80 kB of data: bytes written per byte of updates"),
-        LARGE_FILE("15 MB of data, 200 writes of 1.5 kB a second: largest file, MB"),
-        LARGE_WRITTEN("15 MB of data: bytes written per byte of updates");
-
-        private final String label;
-
-        Figure(String label) {
-            this.label = label;
-        }
-
-        public String label(int entries) {
-            return String.format(Locale.ROOT, label, entries / 10);
-        }
-    }
+    private static final Figure MANY_KEYS = new Figure("Write rate to a tenth of the keys, relative to no journal");
+    private static final Figure FILE_OPEN = new Figure("File size / data after many overwrites, running");
+    private static final Figure FILE_CLOSED = new Figure("File size / data after closing");
+    private static final Figure READING = new Figure("CPU time to read the file, s");
+    private static final Figure CATCHING_UP = new Figure("Overhead of catching up on 1,000 entries, KiB");
+    private static final Figure RESTART = new Figure("Sent per pair when all 5 nodes restart, KiB");
+    private static final Figure SMALL_FILE = new Figure("80 kB of data, one write of 80 B a second: largest file, MB");
+    private static final Figure SMALL_WRITTEN = new Figure("80 kB of data: bytes written per byte of updates");
+    private static final Figure LARGE_FILE =
+            new Figure("15 MB of data, 200 writes of 1.5 kB a second: largest file, MB");
+    private static final Figure LARGE_WRITTEN = new Figure("15 MB of data: bytes written per byte of updates");
 
     private final int entries;
     private int rounds;
@@ -60,36 +42,20 @@ public final class JournalCosts {
         this.entries = entries;
     }
 
-    /** Runs each turn in a new JVM. A turn with a million entries takes about a minute. */
-    public static Turns<Figure> measure(int entries, int turns, Consumer<String> progress) throws IOException {
-        Jvm jvm = new Jvm(JournalCosts.class, "6g");
-        List<Map<Figure, Double>> results = new ArrayList<>();
-        for (int turn = 1; turn <= turns; turn++) {
-            progress.accept("journal: turn " + turn + " of " + turns);
-            Map<Figure, Double> figures =
-                    jvm.figures(Figure.class, List.of("" + entries), Duration.ofMinutes(10), progress);
-            if (figures.size() < Figure.values().length) {
-                throw new IOException("a turn of journal ended after " + figures.size() + " of its figures");
-            }
-            results.add(figures);
-        }
-        return new Turns<>(results);
-    }
-
-    /** Measures one turn. The argument is the number of entries. */
+    /** Arguments: any name, and the number of entries. A million take about a minute. */
     public static void main(String[] args) throws IOException {
-        JournalCosts costs = new JournalCosts(Integer.parseInt(args[0]));
+        JournalCosts costs = new JournalCosts(Integer.parseInt(args[1]));
         costs.writing();
         costs.reading();
         costs.restartOfAll();
-        print(DiskUse.measure(1_000, ENTRY_BYTES, 1, 7_200), Figure.SMALL_FILE, Figure.SMALL_WRITTEN);
-        print(DiskUse.measure(10_000, 1_500, 200, 300), Figure.LARGE_FILE, Figure.LARGE_WRITTEN);
+        print(DiskUse.measure(1_000, ENTRY_BYTES, 1, 7_200), SMALL_FILE, SMALL_WRITTEN);
+        print(DiskUse.measure(10_000, 1_500, 200, 300), LARGE_FILE, LARGE_WRITTEN);
         System.exit(0);
     }
 
     private static void print(DiskUse use, Figure file, Figure written) {
-        FigureLine.print(file, use.fileMegabytes());
-        FigureLine.print(written, use.writtenPerByte());
+        file.print(use.fileMegabytes());
+        written.print(use.writtenPerByte());
     }
 
     private void writing() throws IOException {
@@ -97,10 +63,10 @@ public final class JournalCosts {
         try (DurableNodes nodes = new DurableNodes()) {
             GossipNode node = nodes.start("a");
             nodes.start("b").topic(DurableNodes.PLAIN);
-            FigureLine.print(Figure.MANY_KEYS, relativeRate(node, many));
-            FigureLine.print(Figure.FILE_OPEN, (double) nodes.fileBytes("a") / many / ENTRY_BYTES);
+            MANY_KEYS.print(relativeRate(node, many));
+            FILE_OPEN.print((double) nodes.fileBytes("a") / many / ENTRY_BYTES);
             nodes.stopAll();
-            FigureLine.print(Figure.FILE_CLOSED, (double) nodes.fileBytes("a") / many / ENTRY_BYTES);
+            FILE_CLOSED.print((double) nodes.fileBytes("a") / many / ENTRY_BYTES);
         }
     }
 
@@ -136,9 +102,9 @@ public final class JournalCosts {
             long sent = nodes.sentBytes();
             double before = processSeconds();
             nodes.start("b");
-            FigureLine.print(Figure.READING, processSeconds() - before);
+            READING.print(processSeconds() - before);
             nodes.awaitEqual(entries);
-            FigureLine.print(Figure.CATCHING_UP, (nodes.sentBytes() - sent - (double) MISSED * ENTRY_BYTES) / 1_024);
+            CATCHING_UP.print((nodes.sentBytes() - sent - (double) MISSED * ENTRY_BYTES) / 1_024);
         }
     }
 
@@ -153,7 +119,7 @@ public final class JournalCosts {
             Flux.fromIterable(startAll(nodes)).flatMap(GossipNode::ready).blockLast(REST.multipliedBy(10));
             nodes.awaitEqual(some);
             int pairs = NODES * (NODES - 1) / 2;
-            FigureLine.print(Figure.RESTART, (nodes.sentBytes() - sent) / 1_024.0 / pairs);
+            RESTART.print((nodes.sentBytes() - sent) / 1_024.0 / pairs);
         }
     }
 

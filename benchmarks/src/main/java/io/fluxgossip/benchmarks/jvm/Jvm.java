@@ -7,9 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,7 +23,7 @@ public record Jvm(Class<?> main, String heap, String classPath) {
     private static final List<String> NAMESPACE =
             List.of("unshare", "--map-root-user", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh");
 
-    /** Whether the system allows {@link #run} and {@link #figures} to use a network namespace. */
+    /** Whether the system allows {@link #run} to use a network namespace. */
     public static final boolean ISOLATES_NETWORK = canIsolateNetwork();
 
     /** The access to the JDK that Hazelcast recommends. */
@@ -88,17 +86,6 @@ public record Jvm(Class<?> main, String heap, String classPath) {
     /** Runs a JVM with its own loopback interface where possible; see {@link #succeeds}. */
     public boolean run(List<String> arguments, Duration timeout, Consumer<String> lines) throws IOException {
         return succeeds(start(ISOLATES_NETWORK ? NAMESPACE : List.of(), List.of(), arguments), timeout, lines);
-    }
-
-    /** Runs a JVM and returns the {@linkplain FigureLine figures} that it has printed, even if it has failed later. */
-    public <F extends Enum<F>> Map<F, Double> figures(
-            Class<F> type, List<String> arguments, Duration timeout, Consumer<String> log) throws IOException {
-        Map<F, Double> figures = new EnumMap<>(type);
-        if (!run(arguments, timeout, line -> FigureLine.read(line, type, figures))) {
-            log.accept(
-                    "the JVM failed or exceeded " + timeout.toSeconds() + " s, after " + figures.size() + " figures");
-        }
-        return figures;
     }
 
     /** Passes on each line of stdout, and returns whether the process has exited with status 0 before the timeout. */

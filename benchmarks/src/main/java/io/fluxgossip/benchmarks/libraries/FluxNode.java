@@ -12,9 +12,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.benchmarks.jvm.Certificates;
-import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.MemberStatus;
-import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.secret.Keyring;
 import java.time.Duration;
@@ -27,8 +25,6 @@ import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Subscription;
-import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
@@ -42,47 +38,38 @@ final class FluxNode implements Node {
     private TopicSpec<String, String> spec;
     private ContextView subscriberContext = Context.empty();
 
-    FluxNode(int number, int port, Mode mode, Dissemination dissemination, UnaryOperator<NodeSpec> tuning) {
-        this(RSocketGossip.cluster(NAME), number, port, mode, dissemination, tuning);
+    FluxNode(int number, int port, UnaryOperator<NodeSpec> tuning) {
+        this(RSocketGossip.cluster(NAME), number, port, tuning);
     }
 
     /** Starts a node with the default settings and mutual TLS. */
     static FluxNode withTls(int number, int port) {
         RSocketGossip secured = RSocketGossip.cluster(NAME).tls(new Certificates().tls("node-" + number));
-        return new FluxNode(secured, number, port, Mode.sync(), Dissemination.auto(), node -> node);
+        return new FluxNode(secured, number, port, node -> node);
     }
 
     /** Starts a node with the default settings and a cluster key. */
     static FluxNode withKey(int number, int port) {
         RSocketGossip secured = RSocketGossip.cluster(NAME).secret(Keyring.of("the cluster key of a benchmark"));
-        return new FluxNode(secured, number, port, Mode.sync(), Dissemination.auto(), node -> node);
+        return new FluxNode(secured, number, port, node -> node);
     }
 
     /** Starts a node with the default settings, whose subscribers of changes run inline. */
     static FluxNode withInlineSubscribers(int number, int port) {
-        FluxNode inline = new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node);
+        FluxNode inline = new FluxNode(number, port, node -> node);
         inline.subscriberContext = GossipNode.INLINE;
         return inline;
     }
 
     /** Starts a node with the default settings, whose topic is ordered. */
     static FluxNode ordered(int number, int port) {
-        FluxNode ordered = new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node);
+        FluxNode ordered = new FluxNode(number, port, node -> node);
         ordered.spec = ordered.spec.ordered();
         return ordered;
     }
 
-    private FluxNode(
-            RSocketGossip cluster,
-            int number,
-            int port,
-            Mode mode,
-            Dissemination dissemination,
-            UnaryOperator<NodeSpec> tuning) {
-        spec = TopicSpec.of(NAME, Codec.utf8(), Codec.utf8())
-                .mode(mode)
-                .dissemination(dissemination)
-                .maxKeys(1_000_000);
+    private FluxNode(RSocketGossip cluster, int number, int port, UnaryOperator<NodeSpec> tuning) {
+        spec = TopicSpec.of(NAME, Codec.utf8(), Codec.utf8()).maxKeys(1_000_000);
         node = cluster.name("node-" + number)
                 .bind("127.0.0.1", number == 0 ? port : 0)
                 .seeds(number == 0 ? Seeds.none() : Seeds.fixed("127.0.0.1:" + port))
@@ -168,8 +155,8 @@ final class FluxNode implements Node {
             }
 
             @Override
-            public void putAll(Iterable<Map.Entry<String, String>> entries) {
-                topic.putAll(Flux.fromIterable(entries)).block(TIMEOUT);
+            public void load(Map<String, String> entries) {
+                topic.putAll(Flux.fromIterable(entries.entrySet())).block(TIMEOUT);
             }
 
             @Override
@@ -191,16 +178,6 @@ final class FluxNode implements Node {
             public void subscribe(Consumer<String> subscriber) {
                 onPut(topic.changes(), subscriber);
             }
-
-            @Override
-            public Runnable stall() {
-                return topic.changes().subscribeWith(new BaseSubscriber<Change<String, String>>() {
-                    @Override
-                    protected void hookOnSubscribe(Subscription subscription) {
-                        // Requests nothing instead of blocking.
-                    }
-                })::cancel;
-            }
         };
     }
 
@@ -216,17 +193,7 @@ final class FluxNode implements Node {
     public Events events(Consumer<String> subscriber) {
         EventTopic<String> topic = node.topic(TopicSpec.events(NAME, Codec.utf8()));
         topic.payloads().subscribe(subscriber);
-        return new Events() {
-            @Override
-            public void publish(String event) {
-                topic.publish(event).subscribe();
-            }
-
-            @Override
-            public void publishAll(Iterable<String> events) {
-                topic.publishAll(Flux.fromIterable(events)).block(TIMEOUT);
-            }
-        };
+        return event -> topic.publish(event).subscribe();
     }
 
     @Override

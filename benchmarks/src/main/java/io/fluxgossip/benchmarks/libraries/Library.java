@@ -1,8 +1,6 @@
 package io.fluxgossip.benchmarks.libraries;
 
 import io.fluxgossip.model.Detection;
-import io.fluxgossip.model.Dissemination;
-import io.fluxgossip.model.Mode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A library with its settings: the defaults, or, if its name ends in "tuned", those that its documentation recommends
@@ -19,10 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name in tables and on the command line
  * @param settings describes the state and the settings, in Markdown
- * @param events describes the events, in Markdown; null if events are not measured with these settings
  */
-public record Library(
-        String name, String settings, @Nullable String events, Starter starter) {
+public record Library(String name, String settings, Starter starter) {
 
     /** A factory of nodes. */
     public interface Starter {
@@ -31,54 +26,32 @@ public record Library(
         Node start(int number, int port) throws Exception;
     }
 
-    private static final String PEKKO_TUNED = "16 LWWMaps, gossip every 200 ms, subscribers notified every 50 ms,"
-            + " deltas of up to 500 updates and 5,000 elements, frames of 4 MiB, send queue of 30,000";
-
     /** Flux Gossip with its default settings. */
-    public static final Library FLUX = new Library(
-            "flux",
-            "defaults",
-            "`TopicSpec.events`",
-            (number, port) -> new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node));
+    public static final Library FLUX =
+            new Library("flux", "defaults", (number, port) -> new FluxNode(number, port, node -> node));
 
     /** Flux Gossip with subscribers that run on the thread of the node, and so must never block. */
     public static final Library INLINE = new Library(
             "flux inline",
             "subscribers with `GossipNode.INLINE`",
-            null,
             (number, port) -> FluxNode.withInlineSubscribers(number, port));
 
     /** Another build of Flux Gossip, whose processes load the {@link #baselineJar}. */
-    public static final Library BASELINE = new Library("flux baseline", FLUX.settings, FLUX.events, FLUX.starter);
+    public static final Library BASELINE = new Library("flux baseline", FLUX.settings, FLUX.starter);
 
     public static final List<Library> ALL = List.of(
             FLUX,
             INLINE,
             new Library(
-                    "flux direct",
-                    "sync, `direct`, `maxLinks(64)`",
-                    null,
-                    (number, port) ->
-                            new FluxNode(number, port, Mode.sync(), Dissemination.direct(), node -> node.maxLinks(64))),
+                    "scalecube",
+                    "defaults (LAN); updates are gossip messages",
+                    (number, port) -> ScaleCubeNode.inLan(number, port)),
             new Library(
-                    "flux patient",
-                    "sync, `direct`, `maxLinks(64)`, `Detection.patient()`, `repairEvery(6 s)`",
-                    null,
-                    (number, port) -> new FluxNode(
-                            number,
-                            port,
-                            Mode.sync().repairEvery(Detection.patient().interval()),
-                            Dissemination.direct(),
-                            node -> node.maxLinks(64).detection(Detection.patient()))),
-            flux("flux tree", "sync, `tree`", Mode.sync(), Dissemination.tree()),
-            flux("flux async 1s", "async, 1 s", Mode.async(Duration.ofSeconds(1)), Dissemination.auto()),
-            flux("flux async 200ms", "async, 200 ms", Mode.async(Duration.ofMillis(200)), Dissemination.auto()),
-            scaleCube("scalecube", "defaults (LAN); updates are gossip messages", false),
-            scaleCube("scalecube tuned", "gossip every 50 ms, fanout 4; updates are gossip messages", true),
-            pekko("pekko", "defaults, one LWWMap, WriteLocal", false, false),
-            pekko("pekko tuned", PEKKO_TUNED + ", WriteLocal", true, false),
-            pekko("pekko writeall", "defaults, one LWWMap, WriteAll, 64 concurrent writes", false, true),
-            pekko("pekko writeall tuned", PEKKO_TUNED + ", WriteAll, 64 concurrent writes", true, true),
+                    "pekko", "defaults, one LWWMap, WriteLocal", (number, port) -> new PekkoNode(number, port, false)),
+            new Library(
+                    "pekko tuned",
+                    "16 LWWMaps, shorter intervals",
+                    (number, port) -> new PekkoNode(number, port, true)),
             hazelcast("hazelcast", "defaults, members found by TCP/IP, Jet off", false),
             hazelcast("hazelcast tuned", "binary values, 31 partitions, 2 operation, 2 I/O and 2 event threads", true),
             jgroups("jgroups", "`tcp.xml`, TCPPING", false),
@@ -86,56 +59,30 @@ public record Library(
             new Library(
                     "redis",
                     "client-side caching with Lettuce, server on the same machine",
-                    "pub/sub with Lettuce, server on the same machine",
                     (number, port) -> new RedisNode(number, port)));
 
     /** The systems and settings that only the clusters with many writers, or the steps, measure. */
     private static final List<Library> FURTHER = List.of(
-            new Library("flux ordered", "`ordered()`", null, (number, port) -> FluxNode.ordered(number, port)),
-            new Library(
-                    "flux key",
-                    "a cluster key, which encrypts",
-                    null,
-                    (number, port) -> FluxNode.withKey(number, port)),
+            new Library("flux ordered", "`ordered()`", (number, port) -> FluxNode.ordered(number, port)),
+            new Library("flux key", "a cluster key, which encrypts", (number, port) -> FluxNode.withKey(number, port)),
             new Library(
                     "flux fast detection",
                     "`Detection.probing().every(ofMillis(300))`",
-                    null,
                     (number, port) -> new FluxNode(
                             number,
                             port,
-                            Mode.sync(),
-                            Dissemination.auto(),
                             node -> node.detection(Detection.probing().every(Duration.ofMillis(300))))),
-            new Library("serf", "profile `lan`", null, (number, port) -> new SerfNode(number, port, "lan")),
-            new Library("serf local", "profile `local`", null, (number, port) -> new SerfNode(number, port, "local")),
+            new Library("serf", "profile `lan`", (number, port) -> new SerfNode(number, port, "lan")),
+            new Library("serf local", "profile `local`", (number, port) -> new SerfNode(number, port, "local")),
             new Library(
-                    "scalecube local",
-                    "`defaultLocalConfig()`",
-                    null,
-                    (number, port) -> ScaleCubeNode.local(number, port)));
-
-    private static Library flux(String name, String settings, Mode mode, Dissemination dissemination) {
-        return new Library(
-                name, settings, null, (number, port) -> new FluxNode(number, port, mode, dissemination, node -> node));
-    }
-
-    private static Library scaleCube(String name, String settings, boolean isTuned) {
-        return new Library(name, settings, null, (number, port) -> new ScaleCubeNode(number, port, isTuned));
-    }
-
-    private static Library pekko(String name, String settings, boolean isTuned, boolean writesAll) {
-        String events = isTuned || writesAll ? null : "`DistributedPubSub`";
-        return new Library(name, settings, events, (number, port) -> new PekkoNode(number, port, isTuned, writesAll));
-    }
+                    "scalecube local", "`defaultLocalConfig()`", (number, port) -> ScaleCubeNode.local(number, port)));
 
     private static Library hazelcast(String name, String settings, boolean isTuned) {
-        String events = isTuned ? "`ITopic`" : "`ReliableTopic`";
-        return new Library(name, settings, events, (number, port) -> new HazelcastNode(number, port, isTuned));
+        return new Library(name, settings, (number, port) -> new HazelcastNode(number, port, isTuned));
     }
 
     private static Library jgroups(String name, String settings, boolean isTuned) {
-        return new Library(name, settings, "`JChannel`", (number, port) -> new JGroupsNode(number, port, isTuned));
+        return new Library(name, settings, (number, port) -> new JGroupsNode(number, port, isTuned));
     }
 
     /** Returns the library with this name, or throws an {@link IllegalArgumentException}. */

@@ -4,11 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -24,7 +22,9 @@ public interface Node {
     State state() throws Exception;
 
     /** Opens the topic of events, and passes each event that reaches this node to the subscriber. */
-    Events events(Consumer<String> subscriber) throws Exception;
+    default Events events(Consumer<String> subscriber) throws Exception {
+        throw new UnsupportedOperationException();
+    }
 
     /** Opens the map with a feed of its changes, for a library in which that takes further commands. */
     default State stateWithChanges() throws Exception {
@@ -111,16 +111,11 @@ public interface Node {
         /** Writes one value. Only Hazelcast, and Redis without a feed of changes, wait for the result. */
         void put(String key, String value) throws Exception;
 
-        /** Writes each entry in order, as fast as the library allows one writer. */
-        default void putAll(Iterable<Map.Entry<String, String>> entries) throws Exception {
-            for (Map.Entry<String, String> entry : entries) {
-                put(entry.getKey(), entry.getValue());
-            }
-        }
-
         /** Fills the map before a measurement, in the fastest way. */
         default void load(Map<String, String> entries) throws Exception {
-            putAll(entries.entrySet());
+            for (Map.Entry<String, String> entry : entries.entrySet()) {
+                put(entry.getKey(), entry.getValue());
+            }
         }
 
         /** Returns a reader. It may be a snapshot, so a caller that polls requests a new one for each check. */
@@ -135,21 +130,6 @@ public interface Node {
 
         /** Passes the new value of each change to the subscriber. */
         void subscribe(Consumer<String> subscriber);
-
-        /** Adds a subscriber that consumes nothing for at most a minute, and returns the action that releases it. */
-        default Runnable stall() {
-            CountDownLatch released = new CountDownLatch(1);
-            subscribe(value -> {
-                try {
-                    if (!released.await(1, TimeUnit.MINUTES)) {
-                        throw new IllegalStateException("a subscriber was stalled for more than a minute");
-                    }
-                } catch (InterruptedException closing) {
-                    Thread.currentThread().interrupt();
-                }
-            });
-            return released::countDown;
-        }
     }
 
     /** State that a library offers as a {@link Map}. */
@@ -181,12 +161,5 @@ public interface Node {
 
         /** Sends one event to all nodes. Hazelcast waits for the result; the other libraries do not. */
         void publish(String event) throws Exception;
-
-        /** Sends each event in order, as fast as the library allows one sender. */
-        default void publishAll(Iterable<String> events) throws Exception {
-            for (String event : events) {
-                publish(event);
-            }
-        }
     }
 }

@@ -24,11 +24,9 @@ import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.ddata.Replicator;
-import org.apache.pekko.cluster.pubsub.DistributedPubSub;
-import org.apache.pekko.cluster.pubsub.DistributedPubSubMediator;
 import org.apache.pekko.pattern.Patterns;
 
-/** An actor system of Pekko. State is one LWWMap of Distributed Data, or 16 if tuned; events use DistributedPubSub. */
+/** An actor system of Pekko. State is one LWWMap of Distributed Data, or 16 if tuned. */
 final class PekkoNode implements Node {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
@@ -55,16 +53,14 @@ final class PekkoNode implements Node {
 
     private final ActorSystem system;
     private final List<Key<LWWMap<String, String>>> shards;
-    private final Replicator.WriteConsistency consistency;
 
-    PekkoNode(int number, int port, boolean isTuned, boolean writesAll) {
+    PekkoNode(int number, int port, boolean isTuned) {
         String config = (isTuned ? TUNING : "") + BASE + (number == 0 ? port : 0);
         system = ActorSystem.create(NAME, ConfigFactory.parseString(config).withFallback(ConfigFactory.load()));
         Cluster.get(system).join(new Address("pekko", NAME, "127.0.0.1", port));
         shards = IntStream.range(0, isTuned ? 16 : 1)
                 .mapToObj(shard -> LWWMapKey.<String, String>create(NAME + "-" + shard))
                 .toList();
-        consistency = writesAll ? new Replicator.WriteAll(WRITE_TIMEOUT) : Replicator.writeLocal();
     }
 
     @Override
@@ -80,7 +76,10 @@ final class PekkoNode implements Node {
         public void put(String key, String value) throws InterruptedException {
             permits.acquire();
             Replicator.Update<LWWMap<String, String>> update = new Replicator.Update<>(
-                    shardOf(key), LWWMap.create(), consistency, map -> map.put(data.selfUniqueAddress(), key, value));
+                    shardOf(key),
+                    LWWMap.create(),
+                    Replicator.writeLocal(),
+                    map -> map.put(data.selfUniqueAddress(), key, value));
             CompletableFuture<Object> _ = ask(update).whenComplete((done, failure) -> permits.release());
         }
 
@@ -123,18 +122,6 @@ final class PekkoNode implements Node {
             return Patterns.ask(data.replicator(), request, WRITE_TIMEOUT.multipliedBy(2))
                     .toCompletableFuture();
         }
-    }
-
-    @Override
-    public Events events(Consumer<String> subscriber) {
-        ActorRef mediator = DistributedPubSub.get(system).mediator();
-        ActorRef actor = actor(message -> {
-            if (message instanceof String event) {
-                subscriber.accept(event);
-            }
-        });
-        mediator.tell(new DistributedPubSubMediator.Subscribe(NAME, actor), actor);
-        return event -> mediator.tell(new DistributedPubSubMediator.Publish(NAME, event), ActorRef.noSender());
     }
 
     private ActorRef actor(Consumer<Object> receiver) {

@@ -188,9 +188,9 @@ final class RedisNode implements Node {
         }
 
         @Override
-        public void putAll(Iterable<Map.Entry<String, String>> entries) {
+        public void load(Map<String, String> entries) {
             List<RedisFuture<String>> written = new ArrayList<>();
-            entries.forEach(entry -> written.add(connection.async().set(entry.getKey(), entry.getValue())));
+            entries.forEach((key, value) -> written.add(connection.async().set(key, value)));
             LettuceFutures.awaitAll(1, TimeUnit.MINUTES, written.toArray(RedisFuture[]::new));
         }
 

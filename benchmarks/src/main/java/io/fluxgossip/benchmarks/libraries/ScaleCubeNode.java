@@ -28,12 +28,8 @@ final class ScaleCubeNode implements Node {
     private final Cluster member;
     private volatile Consumer<String> listener = value -> {};
 
-    ScaleCubeNode(int number, int port, boolean isTuned) {
-        this(
-                number,
-                port,
-                ClusterConfig.defaultConfig()
-                        .gossip(gossip -> isTuned ? gossip.gossipInterval(50).gossipFanout(4) : gossip));
+    static ScaleCubeNode inLan(int number, int port) {
+        return new ScaleCubeNode(number, port, ClusterConfig.defaultConfig());
     }
 
     /** Starts a member with ScaleCube's preset for the loopback interface. */
@@ -89,11 +85,6 @@ final class ScaleCubeNode implements Node {
                 listener = subscriber;
             }
         };
-    }
-
-    @Override
-    public Events events(Consumer<String> subscriber) {
-        throw new UnsupportedOperationException("the gossip messages of ScaleCube are measured as state");
     }
 
     @Override

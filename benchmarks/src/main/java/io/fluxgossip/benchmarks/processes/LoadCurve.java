@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.processes;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class LoadCurve {
             if (millis < OVERLOADED_MILLIS) {
                 millis = Math.min(medianMillis.applyAsDouble(load), OVERLOADED_MILLIS);
             }
-            curve.put(Figure.medianAt(load), millis);
+            curve.put(Figures.medianAt(load), millis);
         }
         return curve;
     }

@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.processes;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
@@ -28,9 +29,9 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
     private static final int MAX_WARM_UP_ROUNDS = 6;
 
     /** The figures of all libraries in one size of cluster. */
-    public record Result(int nodes, List<Library> libraries, Map<Kind, Map<Library, Turns<Figure>>> kinds) {
+    public record Result(int nodes, List<Library> libraries, Map<Kind, Map<Library, Turns>> kinds) {
 
-        public Turns<Figure> of(Kind kind, Library library) {
+        public Turns of(Kind kind, Library library) {
             return Turns.of(kinds.getOrDefault(kind, Map.of()), library);
         }
     }
@@ -38,7 +39,7 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
     public List<Result> measure(Set<Kind> measured, List<Integer> sizes) throws IOException {
         List<Result> results = new ArrayList<>();
         for (int nodes : sizes) {
-            Map<Kind, Map<Library, Turns<Figure>>> kinds = new EnumMap<>(Kind.class);
+            Map<Kind, Map<Library, Turns>> kinds = new EnumMap<>(Kind.class);
             for (Kind kind : measured) {
                 kinds.put(kind, measure(kind, kind.nodes(nodes)));
             }
@@ -47,7 +48,7 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
         return results;
     }
 
-    private Map<Library, Turns<Figure>> measure(Kind kind, int nodes) throws IOException {
+    private Map<Library, Turns> measure(Kind kind, int nodes) throws IOException {
         String part = "processes: " + kind.label + ", " + nodes + " nodes, ";
         List<Library> offering = libraries.stream().filter(kind::isOfferedBy).toList();
         Map<Library, ProcessTrial> running = new HashMap<>();

@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.processes;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Loopback;
 import io.fluxgossip.benchmarks.jvm.Ports;
@@ -197,26 +198,26 @@ final class ProcessTrial implements AutoCloseable {
                     case EIGHT_NODES -> measureCosts();
                     case TLS ->
                         Map.of(
-                                Figure.BURST,
+                                Figures.BURST,
                                 run(Step.burst(1)).perSecond(),
-                                Figure.PARALLEL_BURST,
+                                Figures.PARALLEL_BURST,
                                 run(Step.burst(8)).perSecond());
                     case JOIN ->
-                        Map.of(Figure.JOIN_TIME, joinNanos / 1e9, Figure.HEAP, ask(nodes - 1, Member.HEAP) / 1e6);
-                    case START, CACHED_START, CACHED_JOIN -> Map.of(Figure.JOIN_TIME, joinNanos / 1e9);
+                        Map.of(Figures.JOIN_TIME, joinNanos / 1e9, Figures.HEAP, ask(nodes - 1, Member.HEAP) / 1e6);
+                    case START, CACHED_START, CACHED_JOIN -> Map.of(Figures.JOIN_TIME, joinNanos / 1e9);
                     case READS, DECODED_READS, JSON_READS, LIVE_MAP_READS -> measureReads();
                     case REMOTE_READS -> measureRemoteReads();
                     case RARELY_CONFIRMED, CONVERGED -> {
                         Spread millis = run(new Step(100, 20, 1)).millis();
-                        yield Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
+                        yield Map.of(Figures.MEDIAN, millis.median(), Figures.P99, millis.percentile(99));
                     }
                 });
         // There is one warm-up. Its figure in each turn would look like several measurements that agree.
         if (isFirstTurn && (kind.hasLoadCurve() || kind == Kind.EIGHT_NODES)) {
-            figures.put(Figure.COMPILING, warmUpCompilerMillis / 1e3);
+            figures.put(Figures.COMPILING, warmUpCompilerMillis / 1e3);
         }
         isFirstTurn = false;
-        figures.put(Figure.LOST, (double) lost);
+        figures.put(Figures.LOST, (double) lost);
         return figures;
     }
 
@@ -235,9 +236,9 @@ final class ProcessTrial implements AutoCloseable {
         run(step);
         Deliveries healthy = deliveriesAt(IntStream.of(1), shortened);
         return Map.of(
-                Figure.WRITTEN,
+                Figures.WRITTEN,
                 healthy.percentWrittenBefore(resumed.join()),
-                Figure.HEALTHY_DELAY,
+                Figures.HEALTHY_DELAY,
                 healthy.millis().max());
     }
 
@@ -264,9 +265,9 @@ final class ProcessTrial implements AutoCloseable {
                 ? Double.NaN
                 : after.since(before).bytes();
         return Map.of(
-                Figure.CPU,
+                Figures.CPU,
                 cpuMillisPerUpdate,
-                Figure.BYTES,
+                Figures.BYTES,
                 bytes / step.shortenedBy(shortening).count());
     }
 
@@ -283,7 +284,7 @@ final class ProcessTrial implements AutoCloseable {
         writeEachKey();
         IntStream.range(0, 1 + WARM_UP_READS / shortening).forEach(warmUp -> ask(nodes - 1, Member.READ));
         awaitIdle();
-        return Map.of(Figure.READ, ask(nodes - 1, Member.READ) / 1e6);
+        return Map.of(Figures.READ, ask(nodes - 1, Member.READ) / 1e6);
     }
 
     /** Counts all processes, since the client's event loop and the server do most of the work. */
@@ -292,7 +293,7 @@ final class ProcessTrial implements AutoCloseable {
         IntStream.range(0, 3).forEach(warmUp -> ask(nodes - 1, Member.READ_ONCE));
         double before = cpuMillis() - compilerMillis();
         ask(nodes - 1, Member.READ_ONCE);
-        return Map.of(Figure.READ, (cpuMillis() - compilerMillis() - before) * 1e6 / Step.KEYS);
+        return Map.of(Figures.READ, (cpuMillis() - compilerMillis() - before) * 1e6 / Step.KEYS);
     }
 
     private Map<Figure, Double> measureSpeed() {
@@ -301,16 +302,16 @@ final class ProcessTrial implements AutoCloseable {
         Deliveries light = run(kind == Kind.FIRST_UPDATES ? new Step(500, 100, 1) : Step.load(lowest));
         Spread millis = light.millis();
         Map<Figure, Double> figures = new LinkedHashMap<>();
-        figures.put(Figure.MEDIAN, millis.median());
-        figures.put(Figure.P99, millis.percentile(99));
+        figures.put(Figures.MEDIAN, millis.median());
+        figures.put(Figures.P99, millis.percentile(99));
         if (kind == Kind.FIRST_UPDATES) {
-            figures.put(Figure.MEMORY, residentMegabytes(processes.get(nodes - 1)));
+            figures.put(Figures.MEMORY, residentMegabytes(processes.get(nodes - 1)));
         } else {
-            figures.put(Figure.CPU, cpuMillisPerUpdate);
+            figures.put(Figures.CPU, cpuMillisPerUpdate);
             if (kind.hasLoadCurve()) {
                 figures.putAll(kind == Kind.STATE ? measureCurve(light) : measureBusy());
-                figures.put(Figure.BURST, run(Step.burst(1)).perSecond());
-                figures.put(Figure.PARALLEL_BURST, run(Step.burst(8)).perSecond());
+                figures.put(Figures.BURST, run(Step.burst(1)).perSecond());
+                figures.put(Figures.PARALLEL_BURST, run(Step.burst(8)).perSecond());
             }
         }
         return figures;
@@ -325,9 +326,9 @@ final class ProcessTrial implements AutoCloseable {
     private Map<Figure, Double> measureBusy() {
         Deliveries busy = run(new Step(100_000, 20_000, 1));
         return Map.of(
-                Figure.BUSY_MEDIAN,
+                Figures.BUSY_MEDIAN,
                 Math.min(busy.offeredMedianMillis(), LoadCurve.OVERLOADED_MILLIS),
-                Figure.BUSY_P99,
+                Figures.BUSY_P99,
                 busy.millis().percentile(99));
     }
 
@@ -335,7 +336,7 @@ final class ProcessTrial implements AutoCloseable {
     private Map<Figure, Double> measureSustained() {
         Deliveries all = run(new Step(600_000, 10_000, 1));
         Spread millis = all.millisFrom(400_000 / shortening);
-        return Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
+        return Map.of(Figures.MEDIAN, millis.median(), Figures.P99, millis.percentile(99));
     }
 
     private long ask(int node, String command) {

@@ -1,15 +1,16 @@
 package io.fluxgossip.benchmarks.released;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Jvm;
-import io.fluxgossip.benchmarks.jvm.Spread;
+import io.fluxgossip.benchmarks.jvm.Runner;
 import io.fluxgossip.benchmarks.jvm.Turns;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Runs {@link Workload} with the last release and with this build in turn, each time in a new JVM.
@@ -26,36 +27,28 @@ public record ReleaseRuns(Path release, Consumer<String> progress) {
     /** Share by which a cost may grow before it is reported. */
     private static final double TOLERANCE = 0.1;
 
-    /** One cost in both versions. */
-    public record Row(Cost cost, Spread released, Spread today) {
+    private static final String RELEASE = "last release";
+    private static final String TODAY = "this build";
 
-        /** Returns the median of this build divided by that of the release. */
-        public double times() {
-            return today.median() / released.median();
-        }
-
-        public boolean isWorse() {
-            return times() > 1 + TOLERANCE;
-        }
-    }
-
-    public List<Row> measure() throws IOException {
+    /** Returns a table of the costs, and lists those that have grown. */
+    public String measure() throws IOException {
         Jvm today = new Jvm(Workload.class);
         Jvm released =
                 today.preferring(release.resolve("gossip-api.jar")).preferring(release.resolve("gossip-rsocket.jar"));
-        Map<Jvm, Turns<Cost>> turns = Turns.measure(List.of(released, today), TURNS, (jvm, turn) -> {
-            progress.accept("turn " + turn + "/" + TURNS + ", " + (jvm.equals(today) ? "this build" : "last release"));
-            Map<Cost, Double> costs = jvm.figures(Cost.class, List.of(), Duration.ofMinutes(2), progress);
-            if (costs.size() < Cost.values().length) {
-                throw new IOException("the workload ended after " + costs.size() + " of its figures");
+        Map<String, Turns> results = new Runner(TURNS, progress)
+                .measure(List.of(RELEASE, TODAY), name -> name.equals(TODAY) ? today : released);
+        Turns before = Turns.of(results, RELEASE);
+        StringBuilder grown = new StringBuilder();
+        for (Figure cost : before.measured().toList()) {
+            double times = Turns.of(results, TODAY).spread(cost).median()
+                    / before.spread(cost).median();
+            if (times > 1 + TOLERANCE || Double.isNaN(times)) {
+                grown.append("- " + cost + ": " + NumberText.measured(times) + " times\n");
             }
-            return costs;
-        });
-        return Stream.of(Cost.values())
-                .map(cost -> new Row(
-                        cost,
-                        Turns.of(turns, released).spread(cost),
-                        Turns.of(turns, today).spread(cost)))
-                .toList();
+        }
+        return Table.byFigure("Cost", results)
+                + (grown.isEmpty()
+                        ? "\nNothing has grown by more than 10 %.\n"
+                        : "\nGrown by more than 10 %:\n\n" + grown);
     }
 }

@@ -5,7 +5,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.benchmarks.jvm.FigureLine;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.time.Duration;
@@ -18,10 +18,30 @@ import reactor.core.publisher.Flux;
 
 /**
  * Five nodes that write one update at a time, then bursts on few keys, then nothing, and then bursts on many keys.
- * Prints what that costs, one {@link Cost} per line. It runs with the library of this build and with that of the last
+ * Prints what that costs, one {@link Figure} per line. It runs with the library of this build and with that of the last
  * release, so it only uses what both have.
  */
 public final class Workload {
+
+    private static final Figure START_CPU = new Figure("CPU time to start five nodes, in a new JVM, ms");
+    private static final Figure FIRST_CPU = new Figure("CPU time of one of the first 1,000 updates, on all nodes, µs");
+    private static final Figure SINGLE_CPU = new Figure("CPU time of an update after warm-up, on all nodes, µs");
+    private static final Figure SINGLE_ALLOCATED = new Figure("allocated for a single update, B");
+    private static final Figure SINGLE_PACKETS = new Figure("packets sent for a single update");
+    private static final Figure BURST_CPU =
+            new Figure("CPU time of an update in a burst that overwrites 1,000 keys, µs");
+    private static final Figure BURST_ALLOCATED =
+            new Figure("allocated for an update in a burst that overwrites 1,000 keys, B");
+    private static final Figure BURST_BYTES =
+            new Figure("bytes sent for an update in a burst that overwrites 1,000 keys, B");
+    private static final Figure WIDE_BURST_CPU =
+            new Figure("CPU time of an update in a burst that writes each key once, µs");
+    private static final Figure WIDE_BURST_ALLOCATED =
+            new Figure("allocated for an update in a burst that writes each key once, B");
+    private static final Figure WIDE_BURST_BYTES =
+            new Figure("bytes sent for an update in a burst that writes each key once, B");
+    private static final Figure IDLE_CPU = new Figure("CPU time of five idle nodes per second, ms");
+    private static final Figure IDLE_PACKETS = new Figure("packets that they send per second");
 
     private static final int NODES = 5;
     private static final int KEYS = 1_000;
@@ -59,21 +79,21 @@ public final class Workload {
     private void run() {
         Meter begin = Meter.now();
         start();
-        FigureLine.print(Cost.START_CPU, millis(Meter.now().since(begin)));
-        FigureLine.print(Cost.FIRST_CPU, micros(singles(FIRST)) / FIRST);
+        START_CPU.print(millis(Meter.now().since(begin)));
+        FIRST_CPU.print(micros(singles(FIRST)) / FIRST);
         singles(WARM_UPS);
         Meter singles = singles(SINGLES);
-        FigureLine.print(Cost.SINGLE_CPU, micros(singles) / SINGLES);
-        FigureLine.print(Cost.SINGLE_ALLOCATED, (double) singles.allocated() / SINGLES);
-        FigureLine.print(Cost.SINGLE_PACKETS, (double) singles.packets() / SINGLES);
-        printBursts(BURST, KEYS, Cost.BURST_CPU, Cost.BURST_ALLOCATED, Cost.BURST_BYTES);
+        SINGLE_CPU.print(micros(singles) / SINGLES);
+        SINGLE_ALLOCATED.print((double) singles.allocated() / SINGLES);
+        SINGLE_PACKETS.print((double) singles.packets() / SINGLES);
+        printBursts(BURST, KEYS, BURST_CPU, BURST_ALLOCATED, BURST_BYTES);
         pause(REST);
         Meter before = Meter.now();
         pause(IDLE);
         Meter idle = Meter.now().since(before);
-        FigureLine.print(Cost.IDLE_CPU, millis(idle) / IDLE.toSeconds());
-        FigureLine.print(Cost.IDLE_PACKETS, (double) idle.packets() / IDLE.toSeconds());
-        printBursts(WIDE_BURST, WIDE_BURST, Cost.WIDE_BURST_CPU, Cost.WIDE_BURST_ALLOCATED, Cost.WIDE_BURST_BYTES);
+        IDLE_CPU.print(millis(idle) / IDLE.toSeconds());
+        IDLE_PACKETS.print((double) idle.packets() / IDLE.toSeconds());
+        printBursts(WIDE_BURST, WIDE_BURST, WIDE_BURST_CPU, WIDE_BURST_ALLOCATED, WIDE_BURST_BYTES);
     }
 
     private static double millis(Meter meter) {
@@ -124,13 +144,13 @@ public final class Workload {
     }
 
     /** Warms up, and prints the three costs of an update in bursts of this size. */
-    private void printBursts(int size, int keys, Cost cpu, Cost allocated, Cost bytes) {
+    private void printBursts(int size, int keys, Figure cpu, Figure allocated, Figure bytes) {
         bursts(size, keys);
         Meter meter = bursts(size, keys);
         double updates = BURSTS * size;
-        FigureLine.print(cpu, micros(meter) / updates);
-        FigureLine.print(allocated, meter.allocated() / updates);
-        FigureLine.print(bytes, meter.bytes() / updates);
+        cpu.print(micros(meter) / updates);
+        allocated.print(meter.allocated() / updates);
+        bytes.print(meter.bytes() / updates);
     }
 
     private Meter bursts(int size, int keys) {

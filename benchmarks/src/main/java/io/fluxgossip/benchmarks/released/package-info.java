@@ -1,6 +1,5 @@
 /**
  * Compares the costs of this build with those of the last release, by running the same program with both in turn.
- * Depends on {@code jvm}.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.released;

@@ -1,10 +1,15 @@
 package io.fluxgossip.benchmarks.scale;
 
+import static io.fluxgossip.benchmarks.tables.NumberText.count;
+import static io.fluxgossip.benchmarks.tables.NumberText.fixed;
+
+import io.fluxgossip.benchmarks.tables.Table;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Measures the cost of one key, topic, node or subscriber among a growing number of them. */
 public final class ScaleRuns {
@@ -57,5 +62,43 @@ public final class ScaleRuns {
         List<Integer> some = quick ? counts.subList(0, counts.size() - 1) : counts;
         progress.accept("scale: up to " + some.getLast() + " " + what);
         return some;
+    }
+
+    public static String tables(Result result) {
+        Table nodes = new Table("Idle nodes", "Sent per node and second", "Connections opened", "CPU time");
+        result.nodes()
+                .forEach(row -> nodes.row(
+                        count(row.nodes()),
+                        fixed(0, row.bytes()) + " B",
+                        fixed(3, row.opened()),
+                        fixed(0, row.micros()) + " µs"));
+        Table topics = new Table(
+                "topics", "mode", "CPU time to open one", "allocated to open one", "CPU time per idle second");
+        result.topics()
+                .forEach(row -> topics.row(
+                        count(row.topics()),
+                        row.mode().toString(),
+                        fixed(0, row.openMicros()) + " µs",
+                        fixed(0, row.openBytes()) + " B",
+                        fixed(0, row.idleMicros()) + " µs"));
+        Table keys = new Table("keys", "operation on each", "longest input", "all");
+        result.keys()
+                .forEach(row -> keys.row(
+                        count(row.keys()),
+                        row.what(),
+                        fixed(2, row.longestMillis()) + " ms",
+                        fixed(0, row.allMillis()) + " ms"));
+        Table others = new Table("subscribers", "CPU time of a write, compared with no subscriber");
+        result.others()
+                .forEach(row ->
+                        others.row(count(row.subscribers()) + " of " + row.what(), fixed(2, row.times()) + " times"));
+        return nodes + "\n" + topics + "\n" + keys + "\n" + others;
+    }
+
+    /** Formats the traffic of idle nodes as a sentence. It has no range, because each run gives the same figures. */
+    public static String idleTraffic(List<ManyNodes.Row> rows) {
+        return rows.stream()
+                .map(row -> fixed(0, row.bytes()) + " B/s among " + count(row.nodes()))
+                .collect(Collectors.joining(", ", "In the simulator, an idle node sends ", " nodes.\n"));
     }
 }

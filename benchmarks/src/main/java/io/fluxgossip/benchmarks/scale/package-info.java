@@ -1,6 +1,5 @@
 /**
- * Measures how the cost of one key, topic, member or subscriber grows with their number. Depends on no other package of
- * this module.
+ * Measures how the cost of one key, topic, member or subscriber grows with their number.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.scale;

@@ -1,6 +1,11 @@
 package io.fluxgossip.benchmarks.simulator;
 
+import static io.fluxgossip.benchmarks.tables.NumberText.count;
+import static io.fluxgossip.benchmarks.tables.NumberText.fixed;
+
+import io.fluxgossip.benchmarks.charts.LogChart;
 import io.fluxgossip.benchmarks.jvm.Heap;
+import io.fluxgossip.benchmarks.tables.Table;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Dissemination.Stop;
 import io.fluxgossip.model.Mode;
@@ -17,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** The number of rounds until the last node has an update, for 10 to 100,000 nodes. */
@@ -137,5 +143,61 @@ public final class Growth {
     private void print(String format, Object... arguments) {
         progress.println(String.format(Locale.ROOT, format, arguments));
         progress.flush();
+    }
+
+    public static Table table(List<Row> rows) {
+        Table table = new Table(
+                "nodes",
+                "runs",
+                "rumors, last node",
+                "by Pittel",
+                "by the logistic formula",
+                "updates sent per node",
+                "exchanges, last node",
+                "by log3 n",
+                "exchanges per node");
+        rows.forEach(row -> table.row(
+                count(row.nodes()),
+                count(row.runs()),
+                fixed(2, row.rumor().rounds().mean()),
+                fixed(2, row.pittel()),
+                count(row.logistic()),
+                fixed(1, row.rumor().payloads() / row.nodes()),
+                fixed(2, row.exchange().rounds().mean()),
+                fixed(2, log3(row)),
+                fixed(1, exchanges(row) / row.nodes())));
+        return table;
+    }
+
+    private static double log3(Row row) {
+        return Math.log(row.nodes()) / Math.log(3);
+    }
+
+    private static double exchanges(Row row) {
+        return row.exchange().messages().entrySet().stream()
+                .filter(kind -> kind.getKey().toString().equals("exchange"))
+                .mapToDouble(kind -> kind.getValue())
+                .sum();
+    }
+
+    public static String picture(List<Row> rows) {
+        return new LogChart("nodes", "rounds until the last node has the update")
+                .dotted("Pittel's formula for rumors", "#888", points(rows, Row::pittel))
+                .line(
+                        "rumors, fanout 3",
+                        "#06c",
+                        points(rows, row -> row.rumor().rounds().mean()))
+                .dotted("log3 n", "#c86", points(rows, Growth::log3))
+                .line(
+                        "exchanges, push and pull",
+                        "#c40",
+                        points(rows, row -> row.exchange().rounds().mean()))
+                .svg();
+    }
+
+    private static List<LogChart.Point> points(List<Row> rows, ToDoubleFunction<Row> rounds) {
+        return rows.stream()
+                .map(row -> new LogChart.Point(row.nodes(), rounds.applyAsDouble(row)))
+                .toList();
     }
 }

@@ -1,11 +1,15 @@
 package io.fluxgossip.benchmarks.simulator;
 
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import io.fluxgossip.model.Reconciliation;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The cost for two nodes to find their difference and become equal, for each form of digest. */
 public final class Matrix {
@@ -74,5 +78,31 @@ public final class Matrix {
                 .map(seed -> new Meeting(cell, form, seed).bytes())
                 .average()
                 .orElseThrow());
+    }
+
+    /** Returns the costs of all forms for the largest topic, and for differences on one side. */
+    public static Table table(List<Row> rows) {
+        List<String> headings = new ArrayList<>(List.of("origins", "missing"));
+        Stream.of(Reconciliation.values()).forEach(form -> headings.add(form.toString()));
+        headings.add("auto / best");
+        Table table = new Table(headings);
+        int mostKeys = rows.stream().mapToInt(row -> row.cell().keys()).max().orElse(0);
+        rows.stream()
+                .filter(row -> row.cell().keys() == mostKeys)
+                .filter(row -> row.cell().missing() == 0 || row.cell().overlap() == Cell.Overlap.ONE_SIDE)
+                .forEach(row -> table.row(cellsOf(row)));
+        return table;
+    }
+
+    private static List<String> cellsOf(Row row) {
+        Cell cell = row.cell();
+        String missing = cell.missing() == cell.keys() ? "all" : NumberText.count(cell.missing());
+        List<String> cells = new ArrayList<>(List.of(NumberText.count(cell.origins()), missing));
+        for (Reconciliation form : Reconciliation.values()) {
+            String bytes = NumberText.count(row.bytesOf(form));
+            cells.add(form == row.best() ? "**" + bytes + "**" : bytes);
+        }
+        cells.add(NumberText.fixed(2, row.bytesOf(Reconciliation.auto()) / (double) row.bytesOf(row.best())));
+        return cells;
     }
 }

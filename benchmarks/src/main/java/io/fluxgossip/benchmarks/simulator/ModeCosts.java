@@ -1,6 +1,8 @@
 package io.fluxgossip.benchmarks.simulator;
 
 import io.fluxgossip.benchmarks.jvm.Spread;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
@@ -19,8 +21,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Simulates a steady load in one mode, and measures the traffic of the cluster and the delay of updates. */
 public final class ModeCosts implements Observer {
@@ -134,5 +138,26 @@ public final class ModeCosts implements Observer {
             }
             seenHere.put(update.key(), next);
         }
+    }
+
+    /** Formats the results of each load, which are in the order of {@link #MODES}. */
+    public static String tables(Map<Load, List<Result>> results) {
+        return "Bytes that a node sends per second:\n\n" + table(results, result -> NumberText.bytes(result.bytes()))
+                + "\nMessages that a node sends per second:\n\n"
+                + table(results, result -> NumberText.number(result.messages()))
+                + "\nMedian delay until another node has a write or a newer value of its key, in ms:\n\n"
+                + table(results, result -> NumberText.count(Math.round(result.delayMillis())));
+    }
+
+    private static Table table(Map<Load, List<Result>> results, Function<Result, String> figure) {
+        List<String> headings = new ArrayList<>(List.of("Nodes", "Writers", "Writes/s", "Keys"));
+        MODES.forEach(mode -> headings.add(mode.getKey()));
+        Table table = new Table(headings);
+        results.forEach((load, ofModes) -> table.row(Stream.concat(
+                        IntStream.of(load.nodes(), load.writers(), load.rate(), load.keys())
+                                .mapToObj(NumberText::count),
+                        ofModes.stream().map(figure))
+                .toList()));
+        return table;
     }
 }

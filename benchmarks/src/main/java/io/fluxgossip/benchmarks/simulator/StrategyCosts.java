@@ -1,14 +1,21 @@
 package io.fluxgossip.benchmarks.simulator;
 
+import static io.fluxgossip.benchmarks.tables.NumberText.fixed;
+
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /** Measures scenarios in parallel, one per processor. Each result depends on its seed only. */
 public final class StrategyCosts {
@@ -53,5 +60,59 @@ public final class StrategyCosts {
                 (System.nanoTime() - begin) / 1e9));
         progress.flush();
         return cost;
+    }
+
+    /** Returns one table for each size of cluster and each loss. */
+    public static String tables(List<Cost> costs) {
+        Map<String, Table> byTitle = new LinkedHashMap<>();
+        for (Cost cost : costs) {
+            byTitle.computeIfAbsent(
+                            title(cost.scenario()),
+                            _ -> new Table(
+                                    "strategy",
+                                    "messages",
+                                    "payloads",
+                                    "bytes",
+                                    "for digests",
+                                    "median arrival",
+                                    "worst arrival",
+                                    "repaired",
+                                    "idle"))
+                    .row(cellsOf(cost));
+        }
+        return byTitle.entrySet().stream()
+                .map(table -> table.getKey() + table.getValue())
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String title(Scenario scenario) {
+        Scenario.Course course = scenario.course();
+        return "## " + fixed(0, scenario.nodes()) + " nodes, "
+                + (scenario.loss() == 0 ? "nothing is lost" : fixed(0, scenario.loss() * 100) + " % is lost")
+                + "\n\n" + course.updates() + " measured updates, after 1 unmeasured one, or " + course.warmUp()
+                + " with a tree.\n\n";
+    }
+
+    private static List<String> cellsOf(Cost cost) {
+        String atLeast = cost.endless() ? "> " : "";
+        return List.of(
+                "`" + cost.scenario().strategy() + "`",
+                atLeast + count(cost.messages()),
+                atLeast + count(cost.payloads()),
+                atLeast + bytes(cost.bytes()),
+                bytes(cost.digestBytes()),
+                NumberText.count(cost.median()) + " ms",
+                NumberText.count(cost.worst()) + " ms" + (cost.worstRepaired() ? ", repaired" : ""),
+                cost.repaired() == 0 ? "none" : fixed(1, cost.repaired() * 100) + " %",
+                fixed(2, cost.idle()));
+    }
+
+    private static String count(double count) {
+        return count < 99.95 ? fixed(1, count) : fixed(0, count);
+    }
+
+    /** Formats a size, without decimals below 1 kB. */
+    private static String bytes(double bytes) {
+        return bytes < 999.5 ? fixed(0, bytes) + " B" : NumberText.bytes(bytes);
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxgossip.benchmarks.simulator;
 
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Effect;
@@ -143,5 +145,23 @@ public final class ZoneFailure implements Observer {
         if (isWatched && wasPresent != changed.now().isPresent()) {
             unnoticed += wasPresent ? -1 : 1;
         }
+    }
+
+    public static Table table(List<Row> rows) {
+        Table table = new Table(
+                "one of three zones fails at once",
+                "nodes",
+                "in that zone",
+                "all others know after",
+                "each of them has sent",
+                "at most");
+        rows.forEach(row -> table.row(
+                row.kind() == Kind.PROCESSES_END ? "its processes end" : "it is unreachable",
+                NumberText.count(row.nodes()),
+                NumberText.count(row.failed()),
+                NumberText.fixed(1, row.agreed().toMillis() / 1e3) + " s",
+                NumberText.bytes(row.bytes().getAverage()),
+                NumberText.bytes((double) row.bytes().getMax())));
+        return table;
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Measurements in the simulator, whose figures are the same on every machine: the costs of strategies, forms of digest
- * and large clusters. Depends on {@code jvm} only.
+ * and large clusters.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.simulator;

@@ -1,21 +1,19 @@
 package io.fluxgossip.benchmarks.steps;
 
-import io.fluxgossip.benchmarks.jvm.Jvm;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.jvm.Spread;
-import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.libraries.Library;
 import io.fluxgossip.benchmarks.libraries.Node;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Measures one writer and two readers. A step has arrived when the subscribers of both readers have received each of
@@ -23,33 +21,25 @@ import java.util.function.Consumer;
  */
 public final class StepTrial {
 
-    /** A result of a trial: the median delay of one step at a time, or the steps per second with many under way. */
-    public enum Figure {
-        SINGLE_MILLIS("1 key: delay, ms", 1, 64, 1),
-        SINGLE_RATE("1 key: steps a second", 1, 64, 1_000),
-        SMALL_MILLIS("10 keys: delay, ms", 10, 64, 1),
-        SMALL_RATE("10 keys: steps a second", 10, 64, 200),
-        LARGE_MILLIS("1,000 keys: delay, ms", 1_000, 64, 1),
-        LARGE_RATE("1,000 keys: steps a second", 1_000, 64, 4),
-        BULKY_MILLIS("1 key of 50 kB: delay, ms", 1, 50_000, 1),
-        BULKY_RATE("1 key of 50 kB: steps a second", 1, 50_000, 16);
+    /** One step at a time gives a median delay, and many under way give the steps per second. */
+    private record Load(String name, int keys, int valueBytes, int stepsUnderWay) {
 
-        private final String label;
-        private final int keys;
-        private final int valueBytes;
-        private final int stepsUnderWay;
-
-        Figure(String label, int keys, int valueBytes, int stepsUnderWay) {
-            this.label = label;
-            this.keys = keys;
-            this.valueBytes = valueBytes;
-            this.stepsUnderWay = stepsUnderWay;
-        }
-
-        public String label() {
-            return label;
+        Figure figure() {
+            return new Figure(name + (stepsUnderWay == 1 ? ": delay, ms" : ": steps a second"));
         }
     }
+
+    private static final List<Load> LOADS = List.of(
+            new Load("1 key", 1, 64, 1),
+            new Load("1 key", 1, 64, 1_000),
+            new Load("10 keys", 10, 64, 1),
+            new Load("10 keys", 10, 64, 200),
+            new Load("1,000 keys", 1_000, 64, 1),
+            new Load("1,000 keys", 1_000, 64, 4),
+            new Load("1 key of 50 kB", 1, 50_000, 1),
+            new Load("1 key of 50 kB", 1, 50_000, 16));
+
+    private static final Duration LOAD_TIME = Duration.ofSeconds(1);
 
     /** Number of times that all loads run before the measured time, so that the JIT compilers have seen them all. */
     private static final int WARM_UPS = 3;
@@ -59,97 +49,82 @@ public final class StepTrial {
 
     private final Consumer<Map<String, String>> writer;
 
-    /** One for each reader, with a permit for each value that it has received. */
-    private final List<Semaphore> arrivals;
+    /** A permit for each value that a reader has received, by the slot that the value's step has among those under way. */
+    private final List<Semaphore> arrivals =
+            Stream.generate(() -> new Semaphore(0)).limit(1_000).toList();
 
     private long written;
 
-    private StepTrial(Consumer<Map<String, String>> writer, List<Semaphore> arrivals) {
-        this.writer = writer;
-        this.arrivals = arrivals;
+    private StepTrial(List<Node> nodes) throws Exception {
+        for (Node reader : nodes.subList(1, nodes.size())) {
+            reader.onStepValue(value ->
+                    arrivals.get(Integer.parseInt(value, 0, 4, 10) - 1_000).release());
+        }
+        this.writer = nodes.getFirst().stepWriter();
     }
 
-    /** Measures libraries in turn. For each trial, the command {@code step-trial} runs in a new JVM. */
-    public static Map<Library, Turns<Figure>> inTurn(int turns, Jvm jvm, Consumer<String> progress) throws IOException {
-        List<Library> libraries = Library.allNamed("flux", "flux ordered", "flux key", "redis").stream()
-                .filter(library -> !library.isRedis() || Library.redisVersion().isPresent())
-                .toList();
-        return Turns.measure(libraries, turns, (library, turn) -> {
-            progress.accept("steps: run " + turn + " of " + turns + ", " + library);
-            return jvm.figures(Figure.class, List.of("step-trial", library.name()), Duration.ofMinutes(5), progress);
-        });
-    }
-
-    /**
-     * Measures a library once, in this JVM.
-     *
-     * @param time the length of each load
-     */
-    public static Map<Figure, Double> measure(Library library, Duration time) throws Exception {
+    /** The argument is the library. */
+    public static void main(String[] args) throws Exception {
         List<Node> nodes = new ArrayList<>();
         int port = Ports.free();
         try {
             for (int number = 0; number <= READERS; number++) {
-                nodes.add(library.starter().start(number, port));
+                nodes.add(Library.named(args[0]).starter().start(number, port));
             }
-            List<Semaphore> arrivals = new ArrayList<>();
-            for (Node reader : nodes.subList(1, nodes.size())) {
-                Semaphore arrived = new Semaphore(0);
-                reader.onStepValue(_ -> arrived.release());
-                arrivals.add(arrived);
-            }
-            return new StepTrial(nodes.getFirst().stepWriter(), arrivals).measure(time);
+            new StepTrial(nodes).measure();
         } finally {
             Node.closeAll(nodes);
         }
+        System.exit(0);
     }
 
-    private Map<Figure, Double> measure(Duration time) throws InterruptedException {
-        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        for (int round = 0; round <= WARM_UPS; round++) {
-            for (Figure figure : Figure.values()) {
-                figures.put(figure, run(figure, round < WARM_UPS ? time.dividedBy(2) : time));
+    private void measure() throws InterruptedException {
+        for (int round = 0; round < WARM_UPS; round++) {
+            for (Load load : LOADS) {
+                run(load, LOAD_TIME.dividedBy(2));
             }
         }
-        return figures;
+        for (Load load : LOADS) {
+            load.figure().print(run(load, LOAD_TIME));
+        }
     }
 
-    private double run(Figure load, Duration time) throws InterruptedException {
+    private double run(Load load, Duration time) throws InterruptedException {
         String filling = "v".repeat(load.valueBytes);
         List<Double> millis = new ArrayList<>();
         long beginNanos = System.nanoTime();
         int steps = 0;
-        int underWay = 0;
+        int arrived = 0;
         while (System.nanoTime() - beginNanos < time.toNanos()) {
-            Map<String, String> step = stepOf(load, steps++, filling);
+            Map<String, String> step = stepOf(load, steps++ % load.stepsUnderWay, filling);
             long writeNanos = System.nanoTime();
             writer.accept(step);
-            if (++underWay == load.stepsUnderWay) {
-                await(load.keys);
-                underWay--;
+            if (steps - arrived == load.stepsUnderWay) {
+                await(load, arrived++);
                 millis.add((System.nanoTime() - writeNanos) / 1e6);
             }
         }
-        await(underWay * load.keys);
+        while (arrived < steps) {
+            await(load, arrived++);
+        }
         return load.stepsUnderWay == 1 ? new Spread(millis).median() : steps * 1e9 / (System.nanoTime() - beginNanos);
     }
 
-    private Map<String, String> stepOf(Figure load, int number, String filling) {
-        String stamp = Long.toString(written++);
+    /** Each value begins with its slot in four digits. */
+    private Map<String, String> stepOf(Load load, int slot, String filling) {
+        String stamp = (1_000 + slot) + ":" + written++;
         String value = stamp + filling.substring(stamp.length());
-        int firstKey = number % (2 * load.stepsUnderWay) * load.keys;
         Map<String, String> step = HashMap.newHashMap(load.keys);
-        for (int key = firstKey; key < firstKey + load.keys; key++) {
+        for (int key = slot * load.keys; key < (slot + 1) * load.keys; key++) {
             step.put("key-" + (100_000 + key), value);
         }
         return step;
     }
 
-    private void await(int values) throws InterruptedException {
-        for (Semaphore arrived : arrivals) {
-            if (!arrived.tryAcquire(values, LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException("a step has not reached all readers after " + LIMIT);
-            }
+    private void await(Load load, int step) throws InterruptedException {
+        Semaphore slot = arrivals.get(step % load.stepsUnderWay);
+        if (!slot.tryAcquire(READERS * load.keys, LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new IllegalStateException("a step has not reached all readers after " + LIMIT);
         }
     }
 }

@@ -5,15 +5,15 @@ import java.util.Locale;
 import java.util.function.DoubleFunction;
 
 /** Formats figures with three significant digits. */
-final class NumberText {
+public final class NumberText {
 
     /** Content of a cell that has no figure. */
-    static final String MISSING = "not measured";
+    public static final String MISSING = "not measured";
 
     private NumberText() {}
 
     /** Formats a number with a comma between thousands. */
-    static String number(double number) {
+    public static String number(double number) {
         double size = Math.abs(number);
         return String.format(Locale.ROOT, size < 9.995 ? "%.2f" : size < 99.95 ? "%.1f" : "%,.0f", rounded(number));
     }
@@ -32,7 +32,7 @@ final class NumberText {
      *
      * @throws IllegalArgumentException if it is negative, which shows that the measurement is wrong
      */
-    static String measured(double number) {
+    public static String measured(double number) {
         if (number < 0) {
             throw new IllegalArgumentException("a measurement is negative, " + number + "; no table was written");
         }
@@ -40,11 +40,11 @@ final class NumberText {
     }
 
     /** Formats the median, followed by the lowest and the highest value in brackets if there are several values. */
-    static String spread(Spread spread) {
+    public static String spread(Spread spread) {
         return spread(spread, NumberText::measured);
     }
 
-    static String spread(Spread spread, DoubleFunction<String> format) {
+    public static String spread(Spread spread, DoubleFunction<String> format) {
         if (spread.isEmpty()) {
             return MISSING;
         }
@@ -54,12 +54,17 @@ final class NumberText {
                 : median + " (" + format.apply(spread.min()) + " to " + format.apply(spread.max()) + ")";
     }
 
+    /** Formats a number with so many decimal places. */
+    public static String fixed(int places, double number) {
+        return String.format(Locale.ROOT, "%,." + places + "f", number);
+    }
+
     /** Formats a count exactly. */
-    static String count(long count) {
+    public static String count(long count) {
         return String.format(Locale.ROOT, "%,d", count);
     }
 
-    static String bytes(double bytes) {
+    public static String bytes(double bytes) {
         double size = Math.abs(bytes);
         if (size < 999.5) {
             return number(bytes) + " B";

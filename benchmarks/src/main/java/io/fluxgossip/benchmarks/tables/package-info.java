@@ -1,7 +1,4 @@
-/**
- * Formats results as Markdown tables, and assembles the page of the command {@code report}. Depends on the measurements
- * and the charts, never on the commands.
- */
+/** Writes figures as Markdown tables. */
 @NullMarked
 package io.fluxgossip.benchmarks.tables;
 

@@ -11,6 +11,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.jvm.Turns;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 /** Changes per second through a filter, until its result shows them: a view and Hazelcast's query cache in turn. */
 public final class FilterRates {
 
+    private static final Figure RATE = new Figure("changes per second");
     private static final int WARM_UP_TURNS = 2;
     private static final int TURNS = 5;
     private static final int BATCH = 1_000;
@@ -74,12 +76,12 @@ public final class FilterRates {
     }
 
     private static Row inTurn(Filtered ours, Filtered theirs, int keys, int batch) {
-        Turns.Trial<Filtered, Integer, RuntimeException> trial = (map, turn) -> Map.of(batch, rate(map, keys, batch));
+        Turns.Trial<Filtered, RuntimeException> trial = (map, turn) -> Map.of(RATE, rate(map, keys, batch));
         Turns.measure(List.of(ours, theirs), WARM_UP_TURNS, trial);
-        Map<Filtered, Turns<Integer>> turns = Turns.measure(List.of(ours, theirs), TURNS, trial);
-        Turns<Integer> flux = Turns.of(turns, ours);
-        Turns<Integer> hazelcast = Turns.of(turns, theirs);
-        return new Row(batch, flux.spread(batch), hazelcast.spread(batch), flux.ratioTo(hazelcast, batch));
+        Map<Filtered, Turns> turns = Turns.measure(List.of(ours, theirs), TURNS, trial);
+        Turns flux = Turns.of(turns, ours);
+        Turns hazelcast = Turns.of(turns, theirs);
+        return new Row(batch, flux.spread(RATE), hazelcast.spread(RATE), flux.ratioTo(hazelcast, RATE));
     }
 
     /** Each key is written once in a pass, so no change can be skipped. */

@@ -2,8 +2,7 @@ package io.fluxgossip.benchmarks.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.benchmarks.libraries.Library;
-import io.fluxgossip.benchmarks.tables.GossipTables;
+import io.fluxgossip.benchmarks.jvm.Turns;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -38,10 +37,11 @@ class GossipTrialTest {
         String tables = GossipTables.of(
                 64,
                 Map.of(
-                        Library.FLUX,
-                        Map.of(Figure.SLOW_MEDIAN, 2.5, Figure.BUSY_MEDIAN, Figure.SATURATED),
-                        Library.named("serf"),
-                        Map.of(Figure.START, Double.POSITIVE_INFINITY)));
+                        "flux",
+                        new Turns(List.of(Map.of(
+                                GossipTables.SLOW_MEDIAN, 2.5, GossipTables.BUSY_MEDIAN, GossipTables.SATURATED))),
+                        "serf",
+                        new Turns(List.of(Map.of(GossipTables.START, Double.POSITIVE_INFINITY)))));
 
         assertThat(tables)
                 .contains("| 5/s: median, ms |")

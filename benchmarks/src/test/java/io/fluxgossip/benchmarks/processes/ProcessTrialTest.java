@@ -3,6 +3,7 @@ package io.fluxgossip.benchmarks.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,9 +124,9 @@ class ProcessTrialTest {
             trial.start(Library.FLUX);
             Map<Figure, Double> first = trial.measure();
 
-            assertThat(first).hasSize(13).containsKey(Figure.COMPILING).containsEntry(Figure.LOST, 0.0);
-            assertThat(first.get(Figure.MEDIAN)).isPositive();
-            assertThat(trial.measure()).containsKey(Figure.MEDIAN).doesNotContainKey(Figure.COMPILING);
+            assertThat(first).hasSize(13).containsKey(Figures.COMPILING).containsEntry(Figures.LOST, 0.0);
+            assertThat(first.get(Figures.MEDIAN)).isPositive();
+            assertThat(trial.measure()).containsKey(Figures.MEDIAN).doesNotContainKey(Figures.COMPILING);
         }
     }
 }

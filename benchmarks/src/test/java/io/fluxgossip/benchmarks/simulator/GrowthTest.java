@@ -3,7 +3,6 @@ package io.fluxgossip.benchmarks.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.fluxgossip.benchmarks.tables.GrowthTable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -33,10 +32,10 @@ class GrowthTest {
         double grown = last.rumor().rounds().mean() - first.rumor().rounds().mean();
         assertThat(grown).isCloseTo(last.pittel() - first.pittel(), within(0.6));
         assertThat(progress.toString()).hasLineCount(6).contains("events a second");
-        assertThat(GrowthTable.of(rows)).hasLineCount(5);
+        assertThat(Growth.table(rows).toString()).hasLineCount(5);
         assertThat(DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
-                        .parse(new InputSource(new StringReader(GrowthTable.picture(rows))))
+                        .parse(new InputSource(new StringReader(Growth.picture(rows))))
                         .getElementsByTagName("polyline")
                         .getLength())
                 .isEqualTo(4);

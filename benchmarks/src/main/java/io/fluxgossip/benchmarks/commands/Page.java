@@ -1,4 +1,4 @@
-package io.fluxgossip.benchmarks.tables;
+package io.fluxgossip.benchmarks.commands;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,9 @@
-package io.fluxgossip.benchmarks.tables;
+package io.fluxgossip.benchmarks.commands;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.libraries.Library;
+import io.fluxgossip.benchmarks.tables.NumberText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;

@@ -1,31 +1,30 @@
 package io.fluxgossip.benchmarks.processes;
 
+import io.fluxgossip.benchmarks.jvm.Figure;
 import java.util.List;
 
 /**
- * A result of a trial with processes. A delay ends when the last subscriber on another node has the update.
- *
- * @param isRate whether a higher value is better
+ * The results of a trial with processes. A delay ends when the last subscriber on another node has the update.
  */
-public record Figure(String label, boolean isRate) {
+public final class Figures {
 
     /** Median delay at 500 updates a second, unless the {@link Kind} has another rate. */
-    public static final Figure MEDIAN = new Figure("median, ms", false);
+    public static final Figure MEDIAN = new Figure("median, ms");
 
     /** 99th percentile of the delays of {@link #MEDIAN}. */
-    public static final Figure P99 = new Figure("99 %, ms", false);
+    public static final Figure P99 = new Figure("99 %, ms");
 
     /** Median delay of events under load. State has the whole {@link LoadCurve}. */
-    public static final Figure BUSY_MEDIAN = new Figure("median at 20,000/s, ms", false);
+    public static final Figure BUSY_MEDIAN = new Figure("median at 20,000/s, ms");
 
     /** 99th percentile of the delays of {@link #BUSY_MEDIAN}. */
-    public static final Figure BUSY_P99 = new Figure("99 % at 20,000/s, ms", false);
+    public static final Figure BUSY_P99 = new Figure("99 % at 20,000/s, ms");
 
     /** CPU time of the JIT compilers of all processes, from their start to the end of the warm-up. */
-    public static final Figure COMPILING = new Figure("compiling, s", false);
+    public static final Figure COMPILING = new Figure("compiling, s");
 
     /** CPU time of all processes per update, at 500 updates a second. */
-    public static final Figure CPU = new Figure("CPU, ms/update", false);
+    public static final Figure CPU = new Figure("CPU, ms/update");
 
     /** Rate of single writes from one thread. NaN if an update was lost. */
     public static final Figure BURST = new Figure("burst, updates/s", true);
@@ -34,28 +33,28 @@ public record Figure(String label, boolean isRate) {
     public static final Figure PARALLEL_BURST = new Figure("burst, 8 threads", true);
 
     /** Resident memory of a receiving process after its first updates. NaN on systems other than Linux. */
-    public static final Figure MEMORY = new Figure("memory, MB", false);
+    public static final Figure MEMORY = new Figure("memory, MB");
 
     /** Share of the offered updates that the writer has made while a process stood still. */
     public static final Figure WRITTEN = new Figure("writes made meanwhile, %", true);
 
     /** Longest delay at a healthy process while another one stood still. */
-    public static final Figure HEALTHY_DELAY = new Figure("longest delay at the healthy one, ms", false);
+    public static final Figure HEALTHY_DELAY = new Figure("longest delay at the healthy one, ms");
 
     /** Bytes on the loopback interface per update, at 500 updates a second. NaN on systems other than Linux. */
-    public static final Figure BYTES = new Figure("bytes/update", false);
+    public static final Figure BYTES = new Figure("bytes/update");
 
     /** Time from the start of a node until it holds the whole map. */
-    public static final Figure JOIN_TIME = new Figure("time, s", false);
+    public static final Figure JOIN_TIME = new Figure("time, s");
 
     /** Heap of the node that has joined, after a collection. */
-    public static final Figure HEAP = new Figure("heap, MB", false);
+    public static final Figure HEAP = new Figure("heap, MB");
 
     /** CPU time of one read. */
-    public static final Figure READ = new Figure("CPU, ns", false);
+    public static final Figure READ = new Figure("CPU, ns");
 
     /** Number of written updates that have not reached all subscribers. */
-    public static final Figure LOST = new Figure("lost", false);
+    public static final Figure LOST = new Figure("lost");
 
     /** The figures by which libraries are ranked. */
     public static final List<Figure> COMPARED = List.of(
@@ -75,18 +74,10 @@ public record Figure(String label, boolean isRate) {
             HEAP,
             READ);
 
+    private Figures() {}
+
     /** Returns the figure of one point of the {@link LoadCurve}. */
     public static Figure medianAt(int load) {
-        return new Figure("median at " + load + "/s, ms", false);
-    }
-
-    /** Returns whether the first of two values is the better one. */
-    public boolean isBetter(double one, double other) {
-        return isRate ? one > other : one < other;
-    }
-
-    @Override
-    public String toString() {
-        return label;
+        return new Figure("median at " + load + "/s, ms");
     }
 }

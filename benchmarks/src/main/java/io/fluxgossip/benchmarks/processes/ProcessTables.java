@@ -1,13 +1,13 @@
-package io.fluxgossip.benchmarks.tables;
+package io.fluxgossip.benchmarks.processes;
 
 import io.fluxgossip.benchmarks.charts.LogChart;
+import io.fluxgossip.benchmarks.jvm.Figure;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.libraries.Library;
-import io.fluxgossip.benchmarks.processes.Figure;
-import io.fluxgossip.benchmarks.processes.Kind;
-import io.fluxgossip.benchmarks.processes.LoadCurve;
 import io.fluxgossip.benchmarks.processes.ProcessRuns.Result;
+import io.fluxgossip.benchmarks.tables.NumberText;
+import io.fluxgossip.benchmarks.tables.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -42,7 +42,7 @@ public final class ProcessTables {
         for (Library library : measured(result)) {
             List<LogChart.Point> points = new ArrayList<>();
             for (int load : LoadCurve.LOADS) {
-                Spread millis = result.of(Kind.STATE, library).spread(Figure.medianAt(load));
+                Spread millis = result.of(Kind.STATE, library).spread(Figures.medianAt(load));
                 if (!millis.isEmpty() && points.stream().allMatch(point -> point.y() < LoadCurve.OVERLOADED_MILLIS)) {
                     points.add(new LogChart.Point(load, millis.median(), millis.min(), millis.max()));
                 }
@@ -74,7 +74,7 @@ public final class ProcessTables {
     private static Table curve(Result result) {
         Table table = new Table(cells("Offered updates/s", measured(result), library -> "`" + library + "`, ms"));
         for (int load : LoadCurve.LOADS) {
-            Figure figure = Figure.medianAt(load);
+            Figure figure = Figures.medianAt(load);
             if (isMeasured(result, Kind.STATE, figure)) {
                 table.row(cells(
                         NumberText.count(load),
@@ -104,7 +104,7 @@ public final class ProcessTables {
         Table table = new Table(headings);
         Table alone = new Table("Without a comparison", "`flux`");
         for (Kind kind : Kind.values()) {
-            for (Figure figure : Figure.COMPARED) {
+            for (Figure figure : Figures.COMPARED) {
                 List<Library> having = columns.stream()
                         .filter(library ->
                                 !result.of(kind, library).spread(figure).isEmpty())
@@ -129,7 +129,7 @@ public final class ProcessTables {
 
     /** Formats the ratios from the same turns, with "ahead" or "behind" only if all turns agree. */
     private static String comparison(Result result, Kind kind, Figure figure) {
-        Turns<Figure> flux = result.of(kind, Library.FLUX);
+        Turns flux = result.of(kind, Library.FLUX);
         Spread ratios = result.libraries().stream()
                 .filter(library -> !library.isFlux())
                 .map(library -> result.of(kind, library))
@@ -150,7 +150,7 @@ public final class ProcessTables {
         StringJoiner text = new StringJoiner(" ").setEmptyValue("No update was lost.");
         result.kinds()
                 .forEach((kind, libraries) -> libraries.forEach((library, turns) -> {
-                    List<Double> counts = turns.spread(Figure.LOST).values();
+                    List<Double> counts = turns.spread(Figures.LOST).values();
                     long lost = counts.stream().mapToLong(Double::longValue).sum();
                     int failed = turns.figures().size() - counts.size();
                     if (lost > 0) {

@@ -1,7 +1,6 @@
-package io.fluxgossip.benchmarks.tables;
+package io.fluxgossip.benchmarks.ledger;
 
 import io.fluxgossip.benchmarks.charts.LogChart;
-import io.fluxgossip.benchmarks.ledger.ThinLine;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.fluxgossip.benchmarks.tables;
-
-import org.jspecify.annotations.NullMarked;
