@@ -36,7 +36,6 @@ class StreamsPageTest extends PageExamples {
 
     @Test
     void oneTopicFeedsAnother() {
-        // docs begin
         Flux<Map.Entry<String, String>> puts = flags.changes().handle((change, sink) -> {
             if (change instanceof Change.Put<String, String> put) {
                 sink.next(Map.entry(put.key(), put.value()));
@@ -45,7 +44,6 @@ class StreamsPageTest extends PageExamples {
         node.singleton("archive")
                 .run(stop -> archive.putAll(puts.takeUntilOther(stop)))
                 .subscribe();
-        // docs end
 
         expectCopyToResumeAfterARefusal();
         expectQuietLeave();
