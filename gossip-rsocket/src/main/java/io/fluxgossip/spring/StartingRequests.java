@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.Ordered;
@@ -21,7 +20,6 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
@@ -42,9 +40,6 @@ final class StartingRequests {
 
     private static final String RETRY_AFTER_SECONDS = "1";
 
-    /** Kubernetes would restart an instance whose liveness probe waits, whichever path the application uses for it. */
-    private static final String PROBE_AGENT = "kube-probe/";
-
     private final StateArrival state;
     private final Predicate<String> isExempt;
 
@@ -60,8 +55,8 @@ final class StartingRequests {
                 () -> state.outcome().completeOnTimeout(false, maxWait.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    private boolean passesAtOnce(String path, @Nullable String userAgent) {
-        return state.hasArrived() || isExempt.test(path) || (userAgent != null && userAgent.startsWith(PROBE_AGENT));
+    private boolean passesAtOnce(String path) {
+        return state.hasArrived() || isExempt.test(path);
     }
 
     /** The filter of WebFlux. A waiting request takes no thread. */
@@ -70,9 +65,8 @@ final class StartingRequests {
 
         @Override
         public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
-            ServerHttpRequest request = exchange.getRequest();
-            String path = request.getPath().pathWithinApplication().value();
-            if (requests.passesAtOnce(path, request.getHeaders().getFirst(HttpHeaders.USER_AGENT))) {
+            if (requests.passesAtOnce(
+                    exchange.getRequest().getPath().pathWithinApplication().value())) {
                 return chain.filter(exchange);
             }
             return Mono.fromFuture(requests.outcome.get(), /* suppressCancel= */ true)
@@ -126,7 +120,7 @@ final class StartingRequests {
         protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
                 throws IOException, ServletException {
             String path = Objects.requireNonNullElse(request.getPathInfo(), request.getServletPath());
-            if (requests.passesAtOnce(path, request.getHeader(HttpHeaders.USER_AGENT)) || awaitState()) {
+            if (requests.passesAtOnce(path) || awaitState()) {
                 chain.doFilter(request, response);
             } else {
                 response.setStatus(HttpStatus.SERVICE_UNAVAILABLE.value());

@@ -93,12 +93,7 @@ class StartingRequestsTest {
     }
 
     private static @Nullable String get(AssertableReactiveWebApplicationContext context, String path) {
-        return get(context, path, "browser");
-    }
-
-    private static @Nullable String get(AssertableReactiveWebApplicationContext context, String path, String agent) {
         return Applications.client(context.getSourceApplicationContext())
-                .headers(headers -> headers.set("User-Agent", agent))
                 .get()
                 .uri(path)
                 .responseSingle((response, body) -> body.asString()
@@ -119,7 +114,6 @@ class StartingRequestsTest {
                 assertThat(job).isNotDone();
                 Future<?> ownJob = context.getBean(ShortWaits.class).ownJob;
                 assertThat(ownJob).isNotDone();
-                assertThat(get(context, "/count", "kube-probe/1.36")).isEqualTo("200 0");
 
                 try (GossipNode holder = RSocketGossip.cluster("shop").startNow(Applications.LIMIT)) {
                     holder.topic(Applications.Flags.FLAGS).put("sale", "on").block(Applications.LIMIT);
