@@ -131,7 +131,7 @@ public final class CheckedJson<T> {
 
     /**
      * Returns whether a key that was decoded from these bytes is written with the same properties, in the same order
-     * unless that is open. The values are not compared, since decoding may normalize them, as it does with time zones.
+     * unless it has a map. The values are not compared, since decoding may normalize them, as it does with time zones.
      */
     public boolean writesTheShapeOf(Bytes stored, T key) {
         byte[] document = stored.toArray();
@@ -139,11 +139,12 @@ public final class CheckedJson<T> {
         if (Arrays.equals(written, document)) {
             return true;
         }
-        List<String> shape = format.trees().shapeOf(document);
-        boolean isOrderOpen = hasOpenOrder(key, stored);
+        Object tree = format.trees().read(document);
+        // A sorted map may be read back with another comparator.
+        boolean isOrderOpen =
+                JsonTree.allObjectsOf(format.trees().of(format, key).tree()).anyMatch(part -> part.type() == null);
         return Stream.concat(Stream.of(written, valueFormat().write(key)), format.otherEncodingsOf(key).stream())
-                .map(format.trees()::shapeOf)
-                .anyMatch(own -> isOrderOpen ? Set.copyOf(own).equals(Set.copyOf(shape)) : own.equals(shape));
+                .anyMatch(own -> JsonTree.haveSameShape(tree, format.trees().read(own), isOrderOpen));
     }
 
     private JsonFormat<T> valueFormat() {

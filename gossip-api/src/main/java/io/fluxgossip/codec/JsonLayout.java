@@ -31,14 +31,15 @@ final class JsonLayout {
 
     private JsonLayout() {}
 
-    /** Returns the fallbacks that a class, its supertypes and its properties name. */
+    /** Returns the fallbacks that a class, its supertypes, its properties and their types name. */
     static List<Fallback> fallbacksIn(Class<?> type) {
         return FALLBACKS.get(type);
     }
 
     private static List<Fallback> findFallbacks(Class<?> type) {
         return withSupertypes(type)
-                .flatMap(base -> Stream.concat(Stream.of(base), propertiesOf(base)))
+                .flatMap(base -> Stream.concat(
+                        Stream.of(base), propertiesOf(base).flatMap(property -> Stream.of(property, typeOf(property)))))
                 .filter(annotated -> annotated.isAnnotationPresent(JsonTypeInfo.class))
                 .map(JsonLayout::fallbackOf)
                 .toList();
@@ -63,10 +64,14 @@ final class JsonLayout {
                 .flatMap(JsonLayout::propertiesOf)
                 .filter(property -> property.isAnnotationPresent(JsonUnwrapped.class))
                 .map(property -> new Unwrapped(
-                        property instanceof Method getter ? getter.getReturnType() : ((Field) property).getType(),
+                        typeOf(property),
                         property.getAnnotation(JsonUnwrapped.class).prefix(),
                         property.getAnnotation(JsonUnwrapped.class).suffix()))
                 .toList();
+    }
+
+    private static Class<?> typeOf(AnnotatedElement property) {
+        return property instanceof Method getter ? getter.getReturnType() : ((Field) property).getType();
     }
 
     private static Stream<AnnotatedElement> propertiesOf(Class<?> type) {

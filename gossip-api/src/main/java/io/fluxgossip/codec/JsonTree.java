@@ -67,19 +67,27 @@ public record JsonTree(TokenStreamFactory syntax) {
         return read(document, Map.of(), (_, _) -> {});
     }
 
-    /** Returns the path of each value in a document and whether it is a text, in their order. */
-    List<String> shapeOf(byte[] document) {
-        return shapeOf("", read(document)).toList();
-    }
-
-    private static Stream<String> shapeOf(String path, Object part) {
-        return switch (part) {
-            case Properties object ->
-                object.values.entrySet().stream()
-                        .flatMap(property -> shapeOf(path + "/" + property.getKey(), property.getValue()));
-            case Elements array -> array.values.stream().flatMap(element -> shapeOf(path + "[]", element));
-            default -> Stream.of(path + (part instanceof String ? " text" : ""));
-        };
+    /** Returns whether two trees have the same names, and texts at the same places. Null matches anything. */
+    static boolean haveSameShape(Object one, Object other, boolean isOrderOpen) {
+        if (one instanceof Properties first && other instanceof Properties second) {
+            Set<String> names = first.values.keySet();
+            return names.equals(second.values.keySet())
+                    && (isOrderOpen || List.copyOf(names).equals(List.copyOf(second.values.keySet())))
+                    && first.values.entrySet().stream()
+                            .allMatch(property -> haveSameShape(
+                                    property.getValue(),
+                                    second.values.getOrDefault(property.getKey(), JsonToken.VALUE_NULL),
+                                    isOrderOpen));
+        }
+        if (one instanceof Elements first && other instanceof Elements second) {
+            return second.values.isEmpty()
+                    || first.values.stream()
+                            .allMatch(element ->
+                                    second.values.stream().anyMatch(any -> haveSameShape(element, any, isOrderOpen)));
+        }
+        return one == JsonToken.VALUE_NULL
+                || other == JsonToken.VALUE_NULL
+                || (one instanceof String) == (other instanceof String);
     }
 
     /** Returns the tree of a value, with the classes of its parts. */

@@ -92,9 +92,9 @@ public final class StoredJson {
                 }
             }
             attachToElements(all.values(), read);
-        } else if (stored instanceof Properties && known == JsonToken.VALUE_NULL) {
+        } else if (stored instanceof Properties && known == JsonToken.VALUE_NULL && fallbacks.containsKey(Void.class)) {
             throw new UnfitValueException(
-                    "the update would erase an object which this version does not know, and"
+                    "the update would erase a subtype which this version does not know, and"
                             + " reads as null. Use put to replace the value",
                     null);
         }

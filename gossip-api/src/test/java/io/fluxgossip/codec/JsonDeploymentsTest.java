@@ -20,7 +20,10 @@ import io.fluxgossip.model.CodecException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,6 +168,21 @@ class JsonDeploymentsTest {
         assertRefused("{'fourth':{'@type':'voucher'}}", MorePayments.class, MorePayments::withNote);
     }
 
+    private record Coupon(boolean hasExpired) {}
+
+    private record Basket(String note, @Nullable Coupon coupon) {
+        Basket {
+            coupon = coupon == null || coupon.hasExpired ? null : coupon;
+        }
+    }
+
+    @Test
+    void objectThatAConstructorDropsDoesNotFailAnUpdate() {
+        assertThat(afterUpdate(
+                        "{'coupon':{'hasExpired':true}}", Basket.class, basket -> new Basket("paid", basket.coupon)))
+                .isEqualTo("{'note':'paid','coupon':null}");
+    }
+
     @Test
     void secondNameOfAFallbackIsKnown() {
         assertThat(afterUpdate("{'fourth':{'@type':'credit-card'}}", MorePayments.class, MorePayments::withNote))
@@ -223,6 +241,30 @@ class JsonDeploymentsTest {
                 .contains("title", "last_name");
         assertThat(Codec.json(NamedForBoth.class).encode(new NamedForBoth("a")).toUtf8())
                 .contains("first_name");
+    }
+
+    private record Lossy(
+            int id,
+            SortedMap<String, String> tags,
+
+            @JsonProperty(access = JsonProperty.Access.READ_ONLY) @Nullable
+            String label) {}
+
+    @Test
+    void nodeWhoseUnchangedKeysAreReadBackDifferentlyIsReady() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            TopicSpec<Lossy, String> bans = TopicSpec.of("bans", Codec.json(Lossy.class), Codec.utf8());
+            SortedMap<String, String> tags = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            tags.putAll(Map.of("a", "1", "B", "2"));
+            cluster.await(cluster.topics(bans)
+                    .getFirst()
+                    .putAll(Map.of(new Lossy(1, tags, "x"), "x", new Lossy(2, tags, "x"), "x")));
+
+            Topic<Lossy, String> later = cluster.add("later").topic(bans);
+            cluster.await(later.ready());
+
+            assertThat(later.get(new Lossy(1, tags, "x"))).isEqualTo("x");
+        }
     }
 
     private record Tenant(String name) {}
