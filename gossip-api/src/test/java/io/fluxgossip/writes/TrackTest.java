@@ -21,6 +21,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.testing.MemoryStorage;
@@ -30,6 +31,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -258,6 +260,21 @@ class TrackTest {
         cluster.advance(ofMinutes(1));
 
         assertThat(there.keys()).hasSize(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"online, 3600000", "banned, 3599003", "banned, 10000"})
+    void putOfANodeThatHasMissedTheTrackedValueIsNotUndone(String value, long ttlMillis) {
+        cluster.advance(ofSeconds(5));
+        cluster.latency(ofMillis(200));
+        here.track("k", "online", ofSeconds(10), Flux.never()).subscribe();
+        cluster.advance(ofMillis(100));
+        assertThat(there.keys()).isEmpty();
+
+        Version put = there.put("k", value, Put.expiring(ofMillis(ttlMillis))).block();
+        cluster.advance(ofSeconds(5));
+
+        assertThat(Objects.requireNonNull(here.entry("k")).version()).isEqualTo(put);
     }
 
     @Test

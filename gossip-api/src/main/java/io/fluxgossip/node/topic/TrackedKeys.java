@@ -158,11 +158,23 @@ final class TrackedKeys {
             boolean hasSameValue = Objects.equals(previous.value(), entry.value());
             boolean followsUnseenWrite = entry.seenMillis() != Entry.NONE_SEEN
                     && entry.writtenMillis() - entry.seenMillis() > previous.writtenMillis();
-            return previous.origin().equals(entry.origin())
-                    ? hasSameValue || !entry.isShown()
-                    : (followsUnseenWrite || entry.isConcurrentWith(previous))
-                            && !entry.isOwned()
-                            && (hasSameValue || entry.ttlMillis() % 1_000 == MARK_MILLIS);
+            if (previous.origin().equals(entry.origin())) {
+                return hasSameValue || !entry.isShown();
+            }
+            if (entry.isOwned()) {
+                return false;
+            }
+            return followsUnseenWrite
+                    ? hasSameValue || entry.ttlMillis() % 1_000 == MARK_MILLIS
+                    : entry.isConcurrentWith(previous) && hasOwnGrace(entry, hasSameValue);
+        }
+
+        /** Any write of a node that has missed this one's is concurrent, so it must also look like an end here. */
+        private boolean hasOwnGrace(Entry entry, boolean hasSameValue) {
+            return claims.stream()
+                    .anyMatch(claim -> entry.ttlMillis()
+                                    == sharedGraceOf(claim.grace).ttlMillis()
+                            || (hasSameValue && claim.grace != null && entry.ttlMillis() == claim.grace.ttlMillis()));
         }
 
         private void takeBackAfter(Entry entry) {
