@@ -105,7 +105,7 @@ final class DurableTopics {
         this.hasStoredEntries = contents.hasEntries();
         this.storedSwitches = contents.switches();
         this.loss = opened == null ? null : opened.loss().orElse(null);
-        this.journal = opened == null ? null : new WatchedJournal(opened, loop);
+        this.journal = opened == null ? null : new WatchedJournal(opened, contents.sizes(), loop);
         this.storedTopics =
                 journal == null ? null : new StoredTopics(loop, journal, contents, () -> members.presentCount() == 0);
     }

@@ -44,8 +44,12 @@ public interface Storage {
          */
         Mono<Integer> append(JournalRecord record, boolean forced);
 
-        /** Returns false if the disk is known to be so full that only deletes are likely to fit. It does not block. */
-        default boolean hasRoom() {
+        /**
+         * Returns false if the disk is known to be so full that only deletes are likely to fit. It does not block.
+         *
+         * @param dataBytes the size that copies of all topics would have; deletes free space only through a copy
+         */
+        default boolean hasRoom(long dataBytes) {
             return true;
         }
 

@@ -179,7 +179,7 @@ public final class MemoryStorage implements Storage {
         }
 
         @Override
-        public boolean hasRoom() {
+        public boolean hasRoom(long dataBytes) {
             synchronized (MemoryStorage.this) {
                 return !disk.full;
             }
@@ -187,7 +187,7 @@ public final class MemoryStorage implements Storage {
 
         @Override
         public long roomForACopy() {
-            return hasRoom() ? Long.MAX_VALUE : 0;
+            return hasRoom(0) ? Long.MAX_VALUE : 0;
         }
 
         @Override

@@ -36,7 +36,7 @@ class DurableCostsTest {
             1,
             node -> node.storage((name, id) -> disk.open(name, id).map(journal -> new ForwardingJournal(journal) {
                 @Override
-                public boolean hasRoom() {
+                public boolean hasRoom(long dataBytes) {
                     visits.incrementAndGet();
                     return true;
                 }

@@ -102,8 +102,8 @@ class StorageFaultsTest {
         }
 
         @Override
-        public boolean hasRoom() {
-            return hasRoom && super.hasRoom();
+        public boolean hasRoom(long dataBytes) {
+            return hasRoom && super.hasRoom(dataBytes);
         }
 
         @Override

@@ -76,6 +76,9 @@ final class DiskRoom {
     /** The bytes of the copy that is being written of each topic, until the records that it replaces are deleted. */
     private final Map<String, Long> copiedBytes = new HashMap<>();
 
+    /** The size that copies of all topics would have. They leave out the records of replaced values. */
+    private long dataBytes = Long.MAX_VALUE;
+
     DiskRoom(Sizes sizes, Reserve reserve) {
         this.sizes = sizes;
         this.reserve = reserve;
@@ -107,8 +110,27 @@ final class DiskRoom {
 
     /** A copy that is under way has taken its room already, and needs no copy itself. */
     private long bytesForACopy() {
-        long copied = copiedBytes.values().stream().mapToLong(Long::longValue).sum();
-        return Math.max(0, (long) (COPY_ROOM_RATIO * (sizes.used() - copied)) - copied);
+        long copied = copiedBytes();
+        return Math.max(0, (long) (COPY_ROOM_RATIO * Math.min(dataBytes, sizes.used() - copied)) - copied);
+    }
+
+    private long copiedBytes() {
+        return copiedBytes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the largest size of the data at which values fit besides so many bytes; negative if they never do. */
+    long maxDataBytes(long unforcedBytes) {
+        long spare = bytesFor(Use.PIECE) - NEXT_RECORD_BYTES - unforcedBytes;
+        if (spare < 0) {
+            return -1;
+        }
+        long copied = copiedBytes();
+        long maxBytes = (long) ((spare + copied) / COPY_ROOM_RATIO);
+        return maxBytes >= sizes.used() - copied ? Long.MAX_VALUE : maxBytes;
+    }
+
+    void setDataBytes(long bytes) {
+        dataBytes = bytes;
     }
 
     void onCopied(String topic, long bytes) {

@@ -37,7 +37,8 @@ final class FileJournal implements Journal {
     private final List<Unsaved> unsaved = new ArrayList<>();
 
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
-    private volatile boolean hasRoom;
+    private volatile long dataBytes = Long.MAX_VALUE;
+    private volatile long maxDataBytes;
     private volatile long roomForACopy;
     private volatile long measuredNanos;
 
@@ -97,7 +98,8 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasRoom(long dataBytes) {
+        this.dataBytes = dataBytes;
         if (System.nanoTime() - measuredNanos > ROOM_VALID_NANOS && isMeasuring.compareAndSet(false, true)) {
             try {
                 thread.execute(this::measureRoom);
@@ -105,7 +107,7 @@ final class FileJournal implements Journal {
                 // A closed journal keeps its last answer.
             }
         }
-        return hasRoom;
+        return dataBytes <= maxDataBytes;
     }
 
     @Override
@@ -120,10 +122,10 @@ final class FileJournal implements Journal {
 
     private void measureRoom() {
         try {
-            hasRoom = file.hasRoom();
-            roomForACopy = hasRoom ? Long.MAX_VALUE : file.roomForACopy();
+            maxDataBytes = file.maxDataBytes(dataBytes);
+            roomForACopy = maxDataBytes == Long.MAX_VALUE ? Long.MAX_VALUE : file.roomForACopy();
         } catch (StorageException failure) {
-            hasRoom = false;
+            maxDataBytes = -1;
             roomForACopy = 0;
         }
         measuredNanos = System.nanoTime();

@@ -66,4 +66,14 @@ final class StoredRecords implements Iterator<Storage.Entry> {
         }
         return new Storage.Entry(RecordFormat.read(generation.number(), bytes, origins), bytes.length);
     }
+
+    /** Reads on to the last record of a batch, and returns whether there is one. */
+    boolean findEndOfBatch() {
+        while (hasNext()) {
+            if (next().record().state().last()) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

@@ -54,6 +54,19 @@ class DiskRoomTest {
     }
 
     @Test
+    void replacedValuesNeedNoRoomForACopy() {
+        DiskRoom room = new DiskRoom(denseFileOf4MbBeside(3 * MB), Reserve.NONE);
+        long maxDataBytes = room.maxDataBytes(0);
+        assertThat(maxDataBytes).isBetween(2 * MB, 3 * MB);
+
+        room.setDataBytes(maxDataBytes);
+        assertThat(usesOf(room)).contains(Use.VALUES);
+
+        room.setDataBytes(maxDataBytes + 4_096);
+        assertThat(usesOf(room)).doesNotContain(Use.VALUES);
+    }
+
+    @Test
     void fileThatLosesItsContentIsFirstSparseAndThenOversized() {
         Stream<List<Boolean>> states = LongStream.iterate(20 * MB, used -> used > 0, used -> used - MB)
                 .mapToObj(used -> new DiskRoom(new Fixed(0, 20 * MB, used, used), Reserve.NONE))

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Runs a node on a volume of 8 MB, which a process mounts in a namespace of its own. */
+/** Runs a node on a small volume, which a process mounts in a namespace of its own. */
 @Tag("long")
 @EnabledIfSystemProperty(named = "gossip.namespaces", matches = "true")
 class FullVolumeTest {
@@ -46,13 +47,45 @@ class FullVolumeTest {
     @ParameterizedTest
     @ValueSource(strings = {"values", "values after a bulk load", "log"})
     void deletesAreStoredOnAVolumeThatIsFullOf(String filling, @TempDir Path volume) throws Exception {
-        runOn(volume, getClass(), List.of(filling));
+        runOn(volume, 8, getClass(), List.of(filling));
     }
 
     @ParameterizedTest
     @CsvSource({"8, 20, 100", "8, 1000, 25", "64, 10, 25", "64, 10, 100", "500, 10, 25", "500, 1000, 25"})
     void writesWorkAgainAfterDeletes(int keyBytes, int valueBytes, int percent, @TempDir Path volume) throws Exception {
-        runOn(volume, Deletes.class, List.of("" + keyBytes, "" + valueBytes, "" + percent));
+        runOn(volume, 8, Deletes.class, List.of("" + keyBytes, "" + valueBytes, "" + percent));
+    }
+
+    @Test
+    void advisedVolumeAcceptsEachOverwriteInSeveralRuns(@TempDir Path volume) throws Exception {
+        runOn(volume, 4 * Overwrites.DATA_MB + 10, Overwrites.class, List.of());
+    }
+
+    /** Overwrites all values as fast as the disk allows, and restarts while the journal is large. */
+    static final class Overwrites {
+
+        static final int DATA_MB = 20;
+
+        private Overwrites() {}
+
+        public static void main(String[] arguments) {
+            RSocketGossip shop = RSocketGossip.cluster("shop").storage(MvStorage.in(Path.of(arguments[0])));
+            for (int run = 0; run < 4; run++) {
+                try (GossipNode node = shop.startNow(LIMIT)) {
+                    Topic<String, String> keys = node.topic(KEYS);
+                    node.ready().block(LIMIT);
+                    for (int batch = 0; batch < 3 * DATA_MB; batch++) {
+                        keys.putAll(megabyte(batch % DATA_MB)).block(LIMIT);
+                    }
+                }
+            }
+        }
+
+        private static Map<String, String> megabyte(int number) {
+            return IntStream.range(0, 1_000)
+                    .boxed()
+                    .collect(Collectors.toMap(i -> number + "/" + i, _ -> Deletes.text(970)));
+        }
     }
 
     /** Fills the volume, deletes a share of the keys, restarts, and writes again. */
@@ -108,13 +141,13 @@ class FullVolumeTest {
         }
     }
 
-    private static void runOn(Path volume, Class<?> program, List<String> arguments) throws Exception {
+    private static void runOn(Path volume, int megabytes, Class<?> program, List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "unshare",
                 "-m",
                 "sh",
                 "-c",
-                "mount -t tmpfs -o size=8m tmpfs \"$0\" && exec \"$@\"",
+                "mount -t tmpfs -o size=" + megabytes + "m tmpfs \"$0\" && exec \"$@\"",
                 volume.toString()));
         command.addAll(ChildJvm.of(program, List.of()).command());
         command.add(volume.toString());

@@ -205,7 +205,7 @@ public final class JournalWriter {
      */
     public void requireWorking() {
         assert loop.isWithin();
-        health.setFull(!journal.hasRoom());
+        health.setFull(!journal.hasRoom(topic, rewrites.copyBytes()));
         health.requireRoomForValues();
     }
 
@@ -225,7 +225,7 @@ public final class JournalWriter {
             startOver(WatchedJournal.overwriteError());
             return;
         }
-        health.setFull(!journal.hasRoom());
+        health.setFull(!journal.hasRoom(topic, rewrites.copyBytes()));
         if (health.has(Fault.FULL)) {
             rewrites.measure(loop.now()); // Refused writes append nothing that would begin a rewrite.
         }

@@ -39,6 +39,8 @@ public final class OpenedJournal {
     private final Map<String, JournalContent> contentByTopic = new ConcurrentHashMap<>();
     private final Set<String> leftOnDisk = ConcurrentHashMap.newKeySet();
 
+    private final TopicSizes sizes = new TopicSizes();
+
     private @Nullable JournalContent switches;
 
     /** The heap that further entries may take. */
@@ -70,6 +72,10 @@ public final class OpenedJournal {
                                         journal.close().onErrorComplete().then(Mono.error(failure))));
     }
 
+    public TopicSizes sizes() {
+        return sizes;
+    }
+
     private Mono<OpenedJournal> readRecords(NodeId node, Scheduler clock, BooleanSupplier isCancelled) {
         return Mono.defer(() -> {
             long[] lastLogMillis = {clock.now(TimeUnit.MILLISECONDS)};
@@ -78,6 +84,7 @@ public final class OpenedJournal {
                     .takeWhile(entry -> !isCancelled.getAsBoolean())
                     .doOnNext(entry -> {
                         long now = clock.now(TimeUnit.MILLISECONDS);
+                        sizes.add(entry.record().topic(), entry.bytes());
                         apply(entry, node);
                         if (now - lastLogMillis[0] >= PROGRESS_LOG_INTERVAL_MILLIS) {
                             lastLogMillis[0] = now;

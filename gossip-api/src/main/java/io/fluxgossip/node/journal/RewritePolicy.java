@@ -57,7 +57,7 @@ final class RewritePolicy {
     }
 
     /** Returns the size that a copy would have now. The estimate only corrects the last real size. */
-    private long copyBytes() {
+    long copyBytes() {
         long now = estimate();
         return now >= estimatedBytes
                 ? measuredBytes + now - estimatedBytes

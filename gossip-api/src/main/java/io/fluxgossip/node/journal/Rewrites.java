@@ -43,6 +43,10 @@ final class Rewrites {
         }
     }
 
+    long copyBytes() {
+        return policy.copyBytes();
+    }
+
     boolean isDue(long nowMillis) {
         return health.has(Fault.NOT_COPIED)
                 ? !generations.isCopying() && nowMillis >= retryMillis

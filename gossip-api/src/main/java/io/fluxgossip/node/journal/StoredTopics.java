@@ -219,7 +219,7 @@ public final class StoredTopics {
             }
             return null;
         });
-        return Mono.defer(() -> journal.forget(topic, Long.MAX_VALUE)).doOnError(failure -> {
+        return Mono.defer(() -> journal.drop(topic)).doOnError(failure -> {
             if (removed != null && !isOpen.getAsBoolean()) {
                 topics.putIfAbsent(topic, new StoredTopic(removed.cachedSinceMillis, removed.writer, null));
             }

@@ -19,6 +19,7 @@ public final class WatchedJournal {
     static final Duration HANG = Duration.ofSeconds(30);
 
     private final Storage.Journal journal;
+    private final TopicSizes sizes;
     private final Loop loop;
     private final AtomicInteger openCalls = new AtomicInteger();
     private final AtomicBoolean isCounting = new AtomicBoolean();
@@ -26,8 +27,9 @@ public final class WatchedJournal {
     /** The time without progress. It is counted by a timer, so a pause of the process adds only one second. */
     private final AtomicInteger silentSeconds = new AtomicInteger();
 
-    public WatchedJournal(Storage.Journal journal, Loop loop) {
+    public WatchedJournal(Storage.Journal journal, TopicSizes sizes, Loop loop) {
         this.journal = journal;
+        this.sizes = sizes;
         this.loop = loop;
     }
 
@@ -93,8 +95,15 @@ public final class WatchedJournal {
         return watched(() -> journal.forget(topic, olderThan)).then();
     }
 
-    public boolean hasRoom() {
-        return journal.hasRoom();
+    /** Deletes all records of a topic. */
+    public Mono<Void> drop(String topic) {
+        return forget(topic, Long.MAX_VALUE).doOnSuccess(_ -> sizes.remove(topic));
+    }
+
+    /** Returns whether further values fit, now that a copy of this topic would take so many bytes. */
+    boolean hasRoom(String topic, long copyBytes) {
+        sizes.set(topic, copyBytes);
+        return journal.hasRoom(sizes.total());
     }
 
     long roomForACopy() {
