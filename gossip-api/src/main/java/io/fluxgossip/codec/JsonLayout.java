@@ -5,7 +5,11 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -38,11 +42,30 @@ final class JsonLayout {
 
     private static List<Fallback> findFallbacks(Class<?> type) {
         return withSupertypes(type)
-                .flatMap(base -> Stream.concat(
-                        Stream.of(base), propertiesOf(base).flatMap(property -> Stream.of(property, typeOf(property)))))
+                .flatMap(base ->
+                        Stream.concat(Stream.of(base), propertiesOf(base).flatMap(JsonLayout::withItsClasses)))
                 .filter(annotated -> annotated.isAnnotationPresent(JsonTypeInfo.class))
                 .map(JsonLayout::fallbackOf)
                 .toList();
+    }
+
+    private static Stream<AnnotatedElement> withItsClasses(AnnotatedElement property) {
+        Type type =
+                property instanceof Method getter ? getter.getGenericReturnType() : ((Field) property).getGenericType();
+        return Stream.concat(Stream.of(property), classesIn(type).flatMap(JsonLayout::withSupertypes));
+    }
+
+    /** Returns the class of a type and those of its elements, such as the values of a map. */
+    private static Stream<Class<?>> classesIn(Type type) {
+        return switch (type) {
+            case Class<?> plain -> plain.isArray() ? classesIn(plain.getComponentType()) : Stream.of(plain);
+            case ParameterizedType generic ->
+                Stream.concat(Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()))
+                        .flatMap(JsonLayout::classesIn);
+            case GenericArrayType array -> classesIn(array.getGenericComponentType());
+            case WildcardType wildcard -> Stream.of(wildcard.getUpperBounds()).flatMap(JsonLayout::classesIn);
+            default -> Stream.empty();
+        };
     }
 
     private static Fallback fallbackOf(AnnotatedElement annotated) {

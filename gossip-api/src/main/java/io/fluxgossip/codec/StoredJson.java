@@ -92,12 +92,18 @@ public final class StoredJson {
                 }
             }
             attachToElements(all.values(), read);
-        } else if (stored instanceof Properties && known == JsonToken.VALUE_NULL && fallbacks.containsKey(Void.class)) {
+        } else if (stored instanceof Properties && known == JsonToken.VALUE_NULL && mayReadSubtypesAsNull()) {
             throw new UnfitValueException(
                     "the update would erase a subtype which this version does not know, and"
                             + " reads as null. Use put to replace the value",
                     null);
         }
+    }
+
+    /** The classes within a generic value, such as a list, are not known, so their fallbacks are not either. */
+    private boolean mayReadSubtypesAsNull() {
+        Class<?> root = format.rawType();
+        return fallbacks.containsKey(Void.class) || root.isArray() || root.getTypeParameters().length > 0;
     }
 
     private Map<String, String> namesOf(Class<?> type) {

@@ -18,8 +18,10 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -166,6 +168,20 @@ class JsonDeploymentsTest {
         assertRefused("{'second':{'@type':'voucher'}}", MorePayments.class, MorePayments::withNote);
         assertRefused("{'third':{'type':'voucher'}}", MorePayments.class, MorePayments::withNote);
         assertRefused("{'fourth':{'@type':'voucher'}}", MorePayments.class, MorePayments::withNote);
+    }
+
+    private record InMap(String note, Map<String, OrNull> payments) {}
+
+    private record InList(String note, List<? extends OrNull> payments) {}
+
+    private record InOptional(String note, Optional<OrNull> payment) {}
+
+    @Test
+    void updateFailsBesideAnUnknownSubtypeThatAContainerReadsAsNull() {
+        assertRefused("{'payments':{'a':{'@type':'voucher'}}}", InMap.class, old -> new InMap("paid", old.payments));
+        assertRefused("{'payments':[{'@type':'voucher'}]}", InList.class, old -> new InList("paid", old.payments));
+        assertRefused("{'payment':{'@type':'voucher'}}", InOptional.class, old -> new InOptional("paid", old.payment));
+        assertRefused("[{'@type':'voucher'}]", OrNull[].class, old -> Arrays.copyOf(old, 2));
     }
 
     private record Coupon(boolean hasExpired) {}
