@@ -137,11 +137,6 @@ final class DiskRoom {
         copiedBytes.merge(topic, bytes, Long::sum);
     }
 
-    /** The changes that are stored during a copy will be part of it. */
-    void onChanged(String topic, long bytes) {
-        copiedBytes.computeIfPresent(topic, (_, copied) -> copied + bytes);
-    }
-
     void onCopiesEnded(Collection<String> topics) {
         copiedBytes.keySet().removeAll(topics);
     }
