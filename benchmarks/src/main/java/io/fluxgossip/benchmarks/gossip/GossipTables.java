@@ -28,7 +28,9 @@ public final class GossipTables {
     static final Figure PAUSE = new Figure("Pause: removed, s");
     static final Figure FALSE_ALARMS = new Figure("False alarms");
 
-    /** Stands for a time that is withheld because the cores were saturated. Another time is infinite after a timeout. */
+    /**
+     * Stands for a time that is withheld because the cores were saturated. Another time is infinite after a timeout.
+     */
     static final double SATURATED = Double.NEGATIVE_INFINITY;
 
     private static final List<Figure> OF_UPDATES =

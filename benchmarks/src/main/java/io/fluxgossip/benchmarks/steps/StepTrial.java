@@ -49,7 +49,9 @@ public final class StepTrial {
 
     private final Consumer<Map<String, String>> writer;
 
-    /** A permit for each value that a reader has received, by the slot that the value's step has among those under way. */
+    /**
+     * A permit for each value that a reader has received, by the slot that the value's step has among those under way.
+     */
     private final List<Semaphore> arrivals =
             Stream.generate(() -> new Semaphore(0)).limit(1_000).toList();
 

@@ -271,7 +271,9 @@ public record ExchangeInitiator(
         }
     }
 
-    /** Applies requested entries like {@link SegmentApplier}. Counts a repair that has had an effect, and passes it on. */
+    /**
+     * Applies requested entries like {@link SegmentApplier}. Counts a repair that has had an effect, and passes it on.
+     */
     private List<Segment> apply(PeerSync sync, OpenTopic topic, Delta delta, Coverage coverage, boolean isRepair) {
         HiddenWrites hidden =
                 new HiddenWrites(topic.replica(), isRepair ? delta : Delta.EMPTY, membership.quorumMembers()::isAlive);

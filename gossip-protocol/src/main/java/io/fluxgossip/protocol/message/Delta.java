@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * A list of segments ({@link Segment}) of the histories of one topic. It is the only form in which entries travel between
- * replicas: in pushes, in answers to exchanges, and in streams of the whole state.
+ * A list of segments ({@link Segment}) of the histories of one topic. It is the only form in which entries travel
+ * between replicas: in pushes, in answers to exchanges, and in streams of the whole state.
  *
  * @param segments ordered by origin, then by {@code after}, without overlap; an origin has several segments only if the
  *     parts in between are not sent, for example because the sender has gaps in that history

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a replica that one origin has written, ordered by timestamp. The segments ({@link Segment}) that are sent to
- * peers and journals are read from it.
+ * The part of a replica that one origin has written, ordered by timestamp. The segments ({@link Segment}) that are sent
+ * to peers and journals are read from it.
  *
  * <p>It contains only <i>current</i> writes, which are the last known ones to their keys. Each is either an entry or a
  * <i>dormant tombstone</i>: a delete of which only the key's hash and the timestamp are kept. {@link KeyIndex} adds and

@@ -132,7 +132,10 @@ public final class JournalReader {
         replica.staged().dropAll();
     }
 
-    /** Returns the replica of the topic, which shares the entries with this reader. Change it only after {@link #finish}. */
+    /**
+     * Returns the replica of the topic, which shares the entries with this reader. Change it only after
+     * {@link #finish}.
+     */
     public Replica replicaFor(TopicConfig config, EntryRules rules) {
         return new Replica(config, replica.writer(), rules, replica.keyIndex());
     }

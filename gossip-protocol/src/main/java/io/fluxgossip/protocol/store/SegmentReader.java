@@ -18,8 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds segments ({@link Segment}) from the range {@code (after, upTo]} of a {@link History}. An instance serves one call
- * of {@link #readSegment} or {@link #addMissingFrom}, during which the history must not change.
+ * Builds segments ({@link Segment}) from the range {@code (after, upTo]} of a {@link History}. An instance serves one
+ * call of {@link #readSegment} or {@link #addMissingFrom}, during which the history must not change.
  *
  * <p>A history keeps two sorted lists: its entries, and its dormant tombstones, which are deletes of which only the
  * hash of the key is kept. The reader walks through both in the order of timestamps, and collects writes until the

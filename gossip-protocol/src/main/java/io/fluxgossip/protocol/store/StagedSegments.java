@@ -14,10 +14,10 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The received segments that wait, because the replica lacks a {@linkplain Segment#lastStep step} of their origin. They are
- * released when they lead, without a gap, from what the replica holds to their {@linkplain Segment#horizon horizon}, a
- * state that their origin has had. So the replica never has a part of a step. Once it has the last step of an origin,
- * the single writes after it wait for nothing.
+ * The received segments that wait, because the replica lacks a {@linkplain Segment#lastStep step} of their origin. They
+ * are released when they lead, without a gap, from what the replica holds to their
+ * {@linkplain Segment#horizon horizon}, a state that their origin has had. So the replica never has a part of a step.
+ * Once it has the last step of an origin, the single writes after it wait for nothing.
  *
  * <p>The segments are released early if the replica could not hold them anyway, or if the heap has no room for them
  * beside the entries that they will replace. They are then merged like single writes.

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-/** The time for which a TLS handshake waits for this node's own thread neither counts against the peer nor starves it. */
+/**
+ * The time for which a TLS handshake waits for this node's own thread neither counts against the peer nor starves it.
+ */
 class SlowHandshakeTest {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(50);
