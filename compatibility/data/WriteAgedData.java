@@ -72,7 +72,7 @@ class WriteAgedData {
         GossipNode departing = RSocketGossip.cluster("released")
                 .name("departing")
                 .seeds(Seeds.fixed(aged.address().toString()))
-                .node(spec -> spec.timers(clock).storage(MvStorage.in(Path.of(args[0]))))
+                .node(spec -> spec.timers(clock).storage(MvStorage.in(Path.of(args[0], "departing"))))
                 .startNow(LIMIT);
         write(departing, "replaced", 5);
         write(aged, "replaced too", 1);
