@@ -148,7 +148,7 @@ final class IncomingStreams {
             running.needsComparison = true;
             return;
         }
-        long recentMillis = topic.replica().holdsEvents() ? topic.senders().ageOfAwaitedEvents() : 0;
+        long recentMillis = topic.ageOfAwaitedEvents();
         StateStream stream =
                 new StateStream(new Message.StateRequest(topic.name(), known, recentMillis), context.nowMillis());
         if (known.isEmpty() && recentMillis == 0) {

@@ -388,6 +388,11 @@ public final class OpenTopic {
         return ((EventRetention) retention).events().senders();
     }
 
+    /** Returns {@link Senders#ageOfAwaitedEvents}; 0 for a topic that holds no events. */
+    public long ageOfAwaitedEvents() {
+        return replica.holdsEvents() ? senders().ageOfAwaitedEvents() : 0;
+    }
+
     /** Lets a peer forget the senders of events that it still lists, and that this node has forgotten. */
     public void onDigestOf(NodeId peer, Digest theirs) {
         if (replica.holdsEvents()) {
