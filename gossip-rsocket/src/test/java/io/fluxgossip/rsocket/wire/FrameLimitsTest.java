@@ -90,11 +90,13 @@ class FrameLimitsTest {
     void segmentBoundsStayWithin63Bits() {
         refused(
                 push(SEGMENT.toBuilder().setAfter(-1).build()),
-                "the beginning of a run is 18446744073709551615, limit");
-        refused(push(SEGMENT.toBuilder().setLength(-1).build()), "the length of a run is 18446744073709551615, limit");
+                "the beginning of a segment is 18446744073709551615, limit");
+        refused(
+                push(SEGMENT.toBuilder().setLength(-1).build()),
+                "the length of a segment is 18446744073709551615, limit");
         refused(
                 push(SEGMENT.toBuilder().setLength(Long.MAX_VALUE).build()),
-                "the end of a run is 9223372036854775907, limit 9223372036854775807");
+                "the end of a segment is 9223372036854775907, limit 9223372036854775807");
     }
 
     @Test
@@ -102,7 +104,7 @@ class FrameLimitsTest {
         refused(push(withStep(0)), "the step to an entry must be at least 1, was 0");
         refused(push(withStep(-1)), "the step to an entry is 18446744073709551615, limit 9223372036854775807");
         refused(push(withStep(Long.MAX_VALUE)), "the timestamp of an entry is 9223372036854775907, limit");
-        refused(push(withStep(6)), "cannot follow 100 in the run (100, 105]");
+        refused(push(withStep(6)), "cannot follow 100 in the segment (100, 105]");
     }
 
     private static Proto.Segment withStep(long step) {
@@ -117,9 +119,9 @@ class FrameLimitsTest {
         accepted(push(SEGMENT, later));
         refused(
                 push(later, SEGMENT),
-                "the runs of a delta must be ordered and must not overlap; a@1 (100, 105] follows");
-        refused(push(SEGMENT, SEGMENT), "the runs of a delta must be ordered and must not overlap");
-        refused(push(SEGMENT.toBuilder().setName("b").build(), SEGMENT), "the runs of a delta must be ordered");
+                "the segments of a delta must be ordered and must not overlap; a@1 (100, 105] follows");
+        refused(push(SEGMENT, SEGMENT), "the segments of a delta must be ordered and must not overlap");
+        refused(push(SEGMENT.toBuilder().setName("b").build(), SEGMENT), "the segments of a delta must be ordered");
     }
 
     @Test
