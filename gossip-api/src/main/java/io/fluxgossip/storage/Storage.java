@@ -53,7 +53,10 @@ public interface Storage {
             return true;
         }
 
-        /** Returns the size of the largest copy of a topic that is likely to fit. It does not block. */
+        /**
+         * Returns the size of the largest copy of a topic that is likely to fit; {@link Long#MAX_VALUE} if all records
+         * would fit again. It does not block.
+         */
         default long roomForACopy() {
             return Long.MAX_VALUE;
         }

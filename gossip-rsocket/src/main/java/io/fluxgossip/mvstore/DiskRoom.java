@@ -182,9 +182,9 @@ final class DiskRoom {
         return sizes.used() * 100 < sizes.file() * CLOSE_MIN_USED_PERCENT;
     }
 
-    /** MVStore shrinks a file in place by first moving chunks behind its end. */
+    /** MVStore shrinks a file in place by rewriting chunks, and then moving the old and the new ones behind its end. */
     boolean canMoveChunks() {
-        return sizes.freeOnDisk() > Math.min(sizes.chunks(), MAX_MOVED_CHUNK_BYTES);
+        return sizes.freeOnDisk() > 3 * Math.min(sizes.chunks(), MAX_MOVED_CHUNK_BYTES);
     }
 
     boolean canCopyTheFile() {

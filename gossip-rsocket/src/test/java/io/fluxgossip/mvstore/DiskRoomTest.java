@@ -67,6 +67,14 @@ class DiskRoomTest {
     }
 
     @Test
+    void fileIsShrunkInPlaceOnlyIfItsChunksFitThreeMoreTimes() {
+        assertThat(new DiskRoom(denseFileOf4MbBeside(11 * MB), Reserve.NONE).canMoveChunks())
+                .isFalse();
+        assertThat(new DiskRoom(denseFileOf4MbBeside(13 * MB), Reserve.NONE).canMoveChunks())
+                .isTrue();
+    }
+
+    @Test
     void fileThatLosesItsContentIsFirstSparseAndThenOversized() {
         Stream<List<Boolean>> states = LongStream.iterate(20 * MB, used -> used > 0, used -> used - MB)
                 .mapToObj(used -> new DiskRoom(new Fixed(0, 20 * MB, used, used), Reserve.NONE))

@@ -12,9 +12,7 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
-import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
-import io.fluxgossip.protocol.message.Segment;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.TopicKind;
@@ -341,16 +339,10 @@ public final class JournalWriter {
     /** Appends a piece, and emits the bytes that it takes. */
     private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
         boolean isCopy = generations.isCopy(generation);
-        // On a full disk, the keys of deletes would take the room of the copy that frees their values.
-        State stored = health.has(Fault.FULL) && replica.kind() == TopicKind.VALUES ? withoutDeletedKeys(piece) : piece;
+        // The room that is kept for a copy does not include the keys of deletes.
+        boolean omitsKeys = (isCopy || health.has(Fault.FULL)) && replica.kind() == TopicKind.VALUES;
+        State stored = omitsKeys ? piece.withoutDeletedKeys() : piece;
         return journal.append(new Storage.JournalRecord(generation.number, dates.next(), stored, isCopy), forceToDisk);
-    }
-
-    private static State withoutDeletedKeys(State piece) {
-        Delta delta = new Delta(piece.delta().segments().stream()
-                .map(Segment::withoutDeletedKeys)
-                .toList());
-        return new State(piece.topic(), delta, piece.beyondGaps(), piece.last(), piece.unproven(), piece.retirement());
     }
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
@@ -387,7 +379,12 @@ public final class JournalWriter {
         if (rewrites.isDue(loop.now()) && (isBatchEnded || generations.changes().hasWholeBatch())) {
             rewrites.begin(changeCursor.newCursorFromStart());
         }
+        appendCopy(rewrites.piecesPerTurn());
+    }
+
+    private void appendCopy(int pieces) {
         if (generations.copy() instanceof Copy.Rewriting rewriting
+                && pieces > 0
                 && !replica.slices().isRunning()) {
             State piece = rewriting.cursor().next(loop.now());
             append(rewriting.generation(), piece, () -> {
@@ -395,6 +392,7 @@ public final class JournalWriter {
                 if (piece.last()) {
                     generations.onRewritten(rewriting.generation());
                 }
+                appendCopy(pieces - 1);
                 writeIfDue();
             });
         }

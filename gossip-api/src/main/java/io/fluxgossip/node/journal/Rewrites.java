@@ -59,6 +59,11 @@ final class Rewrites {
         generations.beginRewrite(fromStart);
     }
 
+    /** Returns how many pieces of a copy follow each piece of changes. Where room is short, fewer changes pile up. */
+    int piecesPerTurn() {
+        return journal.roomForACopy() == Long.MAX_VALUE ? 1 : 2;
+    }
+
     /** Returns whether so much has been appended during a rewrite that writes have to be slowed down. */
     boolean isOutrun() {
         Generation rewrite = generations.ofRewrite();

@@ -392,6 +392,13 @@ public sealed interface Message {
         public State(String topic, Delta delta, Delta beyondGaps, boolean last) {
             this(topic, delta, beyondGaps, last, null, List.of());
         }
+
+        /** Returns a copy in which the tombstones of deletes are dormant. */
+        public State withoutDeletedKeys() {
+            Delta dormant = new Delta(
+                    delta.segments().stream().map(Segment::withoutDeletedKeys).toList());
+            return new State(topic, dormant, beyondGaps, last, unproven, retirement);
+        }
     }
 
     /**
