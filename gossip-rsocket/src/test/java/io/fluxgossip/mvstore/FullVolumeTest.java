@@ -50,8 +50,9 @@ class FullVolumeTest {
         runOn(volume, 8, getClass(), List.of(filling));
     }
 
+    /** Each delete leaves 20 B, so a quarter of the data is 43 % of the smallest entries. */
     @ParameterizedTest
-    @CsvSource({"8, 20, 100", "8, 1000, 25", "64, 10, 25", "64, 10, 100", "500, 10, 25", "500, 1000, 25"})
+    @CsvSource({"8, 20, 43", "8, 20, 100", "8, 1000, 25", "64, 10, 25", "64, 10, 100", "500, 10, 25", "500, 1000, 25"})
     void writesWorkAgainAfterDeletes(int keyBytes, int valueBytes, int percent, @TempDir Path volume) throws Exception {
         runOn(volume, 8, Deletes.class, List.of("" + keyBytes, "" + valueBytes, "" + percent));
     }
