@@ -2,7 +2,7 @@ package io.fluxgossip.mvstore;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -47,12 +47,11 @@ class TamperedFileTest {
         return node.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8()).durable());
     }
 
+    /** A node that notices the overwrite before it leaves, as when it measures its room, writes the topic again. */
     @Test
-    void leaveFailsIfTheFileWasOverwrittenAfterTheLastWrite(@TempDir Path directory) throws IOException {
-        GossipNode node = RSocketGossip.cluster("shop")
-                .name("n1")
-                .storage(MvStorage.in(directory))
-                .startNow(LIMIT);
+    void leaveFailsOrRestoresAFileThatWasOverwrittenAfterTheLastWrite(@TempDir Path directory) throws IOException {
+        RSocketGossip shop = RSocketGossip.cluster("shop").name("n1").storage(MvStorage.in(directory));
+        GossipNode node = shop.startNow(LIMIT);
         Path file = directory.resolve("n1.mv");
         open(node, "orders").put("first", "v").block(LIMIT);
         Path olderCopy = Files.copy(file, directory.resolve("backup"));
@@ -60,7 +59,15 @@ class TamperedFileTest {
 
         Tampering.OVERWRITTEN_WITH_AN_OLDER_COPY.apply(file, olderCopy);
 
-        assertThatThrownBy(() -> node.leave().block(LIMIT)).hasStackTraceContaining("has overwritten the journal");
+        Throwable failure = catchThrowable(() -> node.leave().block(LIMIT));
+
+        if (failure != null) {
+            assertThat(failure).hasStackTraceContaining("has overwritten the journal");
+            return;
+        }
+        try (GossipNode restarted = shop.startNow(LIMIT)) {
+            assertThat(open(restarted, "orders").keys()).containsExactlyInAnyOrder("first", "second");
+        }
     }
 
     @ParameterizedTest
