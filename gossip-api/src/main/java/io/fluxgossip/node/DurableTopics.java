@@ -399,7 +399,14 @@ final class DurableTopics {
         Mono<List<ClosedWriter>> finishedWriters = Mono.create(sink -> loop.run(() -> sink.success(finishAll())));
         Flux<Void> written = finishedWriters.flatMapMany(Flux::fromIterable).concatMapDelayError(ClosedWriter::stored);
         return journal.unlessHung(
-                Flux.concatDelayError(written, journal.close()).then());
+                Flux.concatDelayError(written, journal.close()).then(Mono.fromRunnable(this::requireNotOverwritten)));
+    }
+
+    private void requireNotOverwritten() {
+        if (wasOverwrittenAtTheEnd()) {
+            throw new StorageException("another program has overwritten the journal just before it was closed,"
+                    + " so it lacks confirmed writes");
+        }
     }
 
     private List<ClosedWriter> finishAll() {

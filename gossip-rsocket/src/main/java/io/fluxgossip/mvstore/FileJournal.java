@@ -158,13 +158,8 @@ final class FileJournal implements Journal {
     /** Closes the file and releases it for other nodes. Runs on the thread of the journal. */
     private void end() {
         try {
-            int earlierOverwrites = file.overwrites();
             save();
             file.close();
-            if (file.overwrites() != earlierOverwrites) {
-                throw new StorageException("another program has overwritten the journal just before it was closed,"
-                        + " so it lacks confirmed writes");
-            }
         } finally {
             thread.shutdown();
         }

@@ -16,10 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** Another program changes the file of a running node. */
 class TamperedFileTest {
@@ -47,9 +48,11 @@ class TamperedFileTest {
         return node.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8()).durable());
     }
 
-    /** A node that notices the overwrite before it leaves, as when it measures its room, writes the topic again. */
-    @Test
-    void leaveFailsOrRestoresAFileThatWasOverwrittenAfterTheLastWrite(@TempDir Path directory) throws IOException {
+    /** After an idle time, the node checks its file while it leaves. If that is early enough, it writes it again. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 150})
+    void leaveFailsOrRestoresAFileThatWasOverwrittenAfterTheLastWrite(int idleMillis, @TempDir Path directory)
+            throws IOException {
         RSocketGossip shop = RSocketGossip.cluster("shop").name("n1").storage(MvStorage.in(directory));
         GossipNode node = shop.startNow(LIMIT);
         Path file = directory.resolve("n1.mv");
@@ -58,6 +61,7 @@ class TamperedFileTest {
         open(node, "orders").put("second", "v").block(LIMIT);
 
         Tampering.OVERWRITTEN_WITH_AN_OLDER_COPY.apply(file, olderCopy);
+        Mono.delay(Duration.ofMillis(idleMillis)).block(LIMIT);
 
         Throwable failure = catchThrowable(() -> node.leave().block(LIMIT));
 
