@@ -33,6 +33,9 @@ public final class StoredJson {
     /** The fallbacks that the classes of the parts so far have named. */
     private final Map<Class<?>, Fallback> fallbacks = new HashMap<>();
 
+    /** False while all parts so far are generic, such as a list, since they do not name the class of their elements. */
+    private boolean areFallbacksKnown;
+
     private StoredJson(JsonFormat<?> format, Object stored, JsonTree.Written known) {
         this.format = format;
         this.stored = stored;
@@ -92,18 +95,14 @@ public final class StoredJson {
                 }
             }
             attachToElements(all.values(), read);
-        } else if (stored instanceof Properties && known == JsonToken.VALUE_NULL && mayReadSubtypesAsNull()) {
+        } else if (stored instanceof Properties
+                && known == JsonToken.VALUE_NULL
+                && (!areFallbacksKnown || fallbacks.containsKey(Void.class))) {
             throw new UnfitValueException(
                     "the update would erase a subtype which this version does not know, and"
                             + " reads as null. Use put to replace the value",
                     null);
         }
-    }
-
-    /** The classes within a generic value, such as a list, are not known, so their fallbacks are not either. */
-    private boolean mayReadSubtypesAsNull() {
-        Class<?> root = format.rawType();
-        return fallbacks.containsKey(Void.class) || root.isArray() || root.getTypeParameters().length > 0;
     }
 
     private Map<String, String> namesOf(Class<?> type) {
@@ -122,6 +121,7 @@ public final class StoredJson {
         if (part.type() == null) {
             return null;
         }
+        areFallbacksKnown |= part.type().getTypeParameters().length == 0;
         JsonLayout.fallbacksIn(part.type()).forEach(fallback -> fallbacks.put(fallback.type(), fallback));
         return fallbacks.get(part.type());
     }

@@ -197,6 +197,8 @@ class JsonDeploymentsTest {
         assertThat(afterUpdate(
                         "{'coupon':{'hasExpired':true}}", Basket.class, basket -> new Basket("paid", basket.coupon)))
                 .isEqualTo("{'note':'paid','coupon':null}");
+        assertThat(afterUpdate("[{'coupon':{'hasExpired':true}}]", Basket[].class, old -> Arrays.copyOf(old, 2)))
+                .isEqualTo("[{'note':null,'coupon':null},null]");
     }
 
     @Test
