@@ -25,7 +25,10 @@ public interface Storage {
     /** The stored records of one node. Each method is safe from any thread; calls take effect in their order. */
     interface Journal {
 
-        /** All records, in the order in which they were appended. Asked for once, before anything is appended. */
+        /**
+         * All records, those of each topic by generation, and then in the order in which they were appended. Asked for
+         * once, before anything is appended.
+         */
         Flux<Entry> records();
 
         /**

@@ -8,6 +8,7 @@ import io.fluxgossip.storage.Storage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -112,7 +113,10 @@ public final class MemoryStorage implements Storage {
         public Flux<Entry> records() {
             return Flux.defer(() -> {
                 synchronized (MemoryStorage.this) {
-                    return Flux.fromIterable(List.copyOf(disk.entries));
+                    return Flux.fromIterable(disk.entries.stream()
+                            .sorted(Comparator.comparingLong(
+                                    entry -> entry.record().generation()))
+                            .toList());
                 }
             });
         }

@@ -12,6 +12,8 @@ import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -31,6 +33,12 @@ public final class JournalReader {
     private static final long CLOCK_TOLERANCE_MILLIS = 1_000;
 
     private final Replica replica;
+
+    /**
+     * The origins whose history has begun again, in a copy beside the records that it was to replace. That copy is read
+     * before the changes that were stored meanwhile, and may name a step that a crash has lost.
+     */
+    private final Set<NodeId> copiedOrigins = new TreeSet<>();
 
     /** Receives the updates of each merge. They are discarded, since there are no subscribers yet. */
     private final List<Update> discardedUpdates = new ArrayList<>();
@@ -68,7 +76,11 @@ public final class JournalReader {
      */
     private List<Segment> wholeSteps(Segment segment) {
         boolean isWithinStep = segment.horizon() > segment.upTo() && segment.lastStep() == 0;
-        return replica.staged().offer(isWithinStep ? segment.ordered() : segment);
+        if (segment.after() == 0 && replica.staged().receivedUpTo(segment.origin()) > 0) {
+            copiedOrigins.add(segment.origin());
+        }
+        return replica.staged()
+                .offer(isWithinStep ? segment.ordered() : segment, copiedOrigins.contains(segment.origin()));
     }
 
     /** @param toMerge returns the segments that may be merged now that one has been read */

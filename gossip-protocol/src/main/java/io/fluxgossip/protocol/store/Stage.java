@@ -97,8 +97,13 @@ final class Stage {
         return endAfter(segment.after()) >= segment.upTo();
     }
 
-    /** A segment whose range is covered is still of use if it leads to an earlier state. */
     void add(Segment segment) {
+        addWithoutCompacting(segment);
+        compactIfWasteful();
+    }
+
+    /** A segment whose range is covered is still of use if it leads to an earlier state. */
+    void addWithoutCompacting(Segment segment) {
         if (covers(segment) && segment.horizon() >= lastHorizon) {
             return;
         }
@@ -110,6 +115,9 @@ final class Stage {
         if (segment.horizon() == passHorizon) {
             passSize = passSize.plus(size);
         }
+    }
+
+    private void compactIfWasteful() {
         long neededBytes = mergedSize().heapBytes();
         if (bytes > neededBytes + neededBytes / SLACK_DIVISOR + SLACK_BYTES + ranges.size() * SEGMENT_BYTES) {
             compact();

@@ -69,6 +69,11 @@ public final class StagedSegments {
 
     /** Returns the segments that are to be merged now, and together; none if this one has to wait. */
     List<Segment> offer(Segment segment) {
+        return offer(segment, /* keepsEarlierStates= */ false);
+    }
+
+    /** @param keepsEarlierStates whether superseded writes must stay, since the rest of the last step may be lost */
+    List<Segment> offer(Segment segment, boolean keepsEarlierStates) {
         NodeId origin = segment.origin();
         long merged = mergedUpTo(origin);
         boolean isWhole = segment.after() <= merged && segment.horizon() == segment.upTo();
@@ -84,7 +89,11 @@ public final class StagedSegments {
             waiting.progressMillis = clock.getAsLong();
         }
         keyIndex.heapAccount().addStaged(-stage.bytes());
-        stage.add(segment);
+        if (keepsEarlierStates) {
+            stage.addWithoutCompacting(segment);
+        } else {
+            stage.add(segment);
+        }
         List<Segment> released = release(stage, segment);
         keyIndex.heapAccount().addStaged(stage.bytes());
         if (!released.isEmpty()) {
