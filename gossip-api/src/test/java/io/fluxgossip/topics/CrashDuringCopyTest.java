@@ -25,6 +25,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A node that is killed after any record restarts with each confirmed step, also while it copies its journal. */
+@Tag("slow")
 @Tag("virtual-time")
 class CrashDuringCopyTest {
 
@@ -96,11 +97,13 @@ class CrashDuringCopyTest {
         Storage restored = (name, id) -> disk.open(name, id)
                 .delayUntil(journal ->
                         Flux.fromIterable(moment.records).concatMap(entry -> journal.append(entry.record(), true)));
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 2, node -> node.storage(restored))) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 2)) {
+            cluster.crash("n1");
+            cluster.advance(Duration.ofSeconds(10));
             Map<String, Integer> steps = new HashMap<>();
-            cluster.node("n1")
-                    .topic(SPEC)
-                    .snapshot()
+            Topic<String, String> topic =
+                    cluster.restart("n1", node -> node.storage(restored)).topic(SPEC);
+            topic.snapshot()
                     .forEach((key, value) ->
                             steps.put(key, Integer.valueOf(value.substring(0, 4).strip())));
             return steps;
