@@ -60,7 +60,8 @@ class StageTest {
     void workForEachSegmentDoesNotGrowWithTheSegmentsThatWait() {
         bytesForEachOf(100); // loads the classes
 
-        assertThat(bytesForEachOf(10_000)).isLessThan(2 * bytesForEachOf(500));
+        // Both sizes exceed the slack below which nothing is compacted.
+        assertThat(bytesForEachOf(16_000)).isLessThan(2 * bytesForEachOf(4_000));
     }
 
     @Test
