@@ -26,13 +26,16 @@ class JournalStepsTest {
     private final JournalCursor cursor = new JournalCursor("t", replica, millis -> millis);
     private final List<State> records = new ArrayList<>();
 
-    private void receive(long after, long upTo, long horizon, long lastStep) {
+    private static Segment writes(long after, long upTo, long horizon, long lastStep) {
         List<Entry> entries = LongStream.rangeClosed(after + 1, upTo)
                 .mapToObj(timestamp -> new Entry(Bytes.utf8("k" + timestamp), VALUE, new Version(timestamp, WRITER)))
                 .toList();
-        Segment segment =
-                new Segment(WRITER, after, upTo, entries).withHorizon(horizon).withLastStep(lastStep);
-        replica.stage(segment).forEach(whole -> replica.apply(whole, Long.MAX_VALUE, new ArrayList<>()));
+        return new Segment(WRITER, after, upTo, entries).withHorizon(horizon).withLastStep(lastStep);
+    }
+
+    private void receive(long after, long upTo, long horizon, long lastStep) {
+        replica.stage(writes(after, upTo, horizon, lastStep))
+                .forEach(whole -> replica.apply(whole, Long.MAX_VALUE, new ArrayList<>()));
     }
 
     private void storeOneRecord() {
@@ -55,9 +58,9 @@ class JournalStepsTest {
 
     @Test
     void restartHasAllRowsOfANodeThatLacksLaterSingleWrites() {
-        receive(0, 8, 8, 8);
-        receive(8, 12, 100, 8);
-        assertThat(replica.size()).isEqualTo(12);
+        // A node without room for waiting segments merges them at once.
+        replica.apply(writes(0, 12, 100, 8), Long.MAX_VALUE, new ArrayList<>());
+        assertThat(replica.histories().get(WRITER)).extracting(History::horizon).isEqualTo(100L);
 
         storeAll();
 
