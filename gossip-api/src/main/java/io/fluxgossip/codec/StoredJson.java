@@ -33,7 +33,7 @@ public final class StoredJson {
     /** The fallbacks that the classes of the parts so far have named. */
     private final Map<Class<?>, Fallback> fallbacks = new HashMap<>();
 
-    /** False while all parts so far are generic, such as a list, since they do not name the class of their elements. */
+    /** False unless a plain class encloses the current part. A generic one does not name the class of its elements. */
     private boolean areFallbacksKnown;
 
     private StoredJson(JsonFormat<?> format, Object stored, JsonTree.Written known) {
@@ -68,6 +68,8 @@ public final class StoredJson {
     private void attach(Object stored, @Nullable Object known) {
         if (stored instanceof Properties all && known instanceof Properties read) {
             Fallback fallback = fallbackFor(read);
+            boolean wereFallbacksKnown = areFallbacksKnown;
+            areFallbacksKnown |= read.type() != null && read.type().getTypeParameters().length == 0;
             all.values().forEach((name, value) -> {
                 String property = read.type() == null || read.values().containsKey(name)
                         ? name
@@ -85,6 +87,7 @@ public final class StoredJson {
                     attach(value, read.values().get(property));
                 }
             });
+            areFallbacksKnown = wereFallbacksKnown;
         } else if (stored instanceof Elements all && known instanceof Elements read) {
             if (read.values().size() == 2
                     && read.values().getLast() instanceof Properties wrapped
@@ -121,7 +124,6 @@ public final class StoredJson {
         if (part.type() == null) {
             return null;
         }
-        areFallbacksKnown |= part.type().getTypeParameters().length == 0;
         JsonLayout.fallbacksIn(part.type()).forEach(fallback -> fallbacks.put(fallback.type(), fallback));
         return fallbacks.get(part.type());
     }

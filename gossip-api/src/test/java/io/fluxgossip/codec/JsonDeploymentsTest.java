@@ -29,15 +29,21 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Versions of an application with different classes share a topic. */
 class JsonDeploymentsTest {
 
     /** Returns the stored text after an update by a version with this class. */
     private static <T> String afterUpdate(String stored, Class<T> type, UnaryOperator<T> change) {
+        return afterUpdate(stored, Codec.json(type), change);
+    }
+
+    private static <T> String afterUpdate(String stored, Codec<T> codec, UnaryOperator<T> change) {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             Topic<String, String> texts = cluster.node("n1").topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
-            Topic<String, T> objects = cluster.node("n2").topic(TopicSpec.of("t", Codec.utf8(), Codec.json(type)));
+            Topic<String, T> objects = cluster.node("n2").topic(TopicSpec.of("t", Codec.utf8(), codec));
             cluster.await(texts.put("k", stored.replace('\'', '"')));
             cluster.runUntilConverged();
             cluster.await(objects.update("k", old -> change.apply(requireNonNull(old))));
@@ -182,6 +188,17 @@ class JsonDeploymentsTest {
         assertRefused("{'payments':[{'@type':'voucher'}]}", InList.class, old -> new InList("paid", old.payments));
         assertRefused("{'payment':{'@type':'voucher'}}", InOptional.class, old -> new InOptional("paid", old.payment));
         assertRefused("[{'@type':'voucher'}]", OrNull[].class, old -> Arrays.copyOf(old, 2));
+    }
+
+    private record Envelope<T>(String note, Coupon beside, T payload) {}
+
+    @Test
+    void updateFailsBesideAnUnknownSubtypeInAGenericWrapper() {
+        Codec<Envelope<OrNull>> codec = Codec.json(new JsonMapper(), new TypeReference<>() {});
+        String stored = "{'beside':{'hasExpired':false},'payload':{'@type':'voucher'}}";
+
+        assertThatThrownBy(() -> afterUpdate(stored, codec, old -> new Envelope<>("paid", old.beside, old.payload)))
+                .hasMessageContaining("this version does not know");
     }
 
     private record Coupon(boolean hasExpired) {}
