@@ -97,16 +97,17 @@ final class Stage {
         return endAfter(segment.after()) >= segment.upTo();
     }
 
-    void add(Segment segment) {
-        addWithoutCompacting(segment);
-        compactIfWasteful();
-    }
-
     /** A segment whose range is covered is still of use if it leads to an earlier state. */
-    void addWithoutCompacting(Segment segment) {
+    void add(Segment segment) {
         if (covers(segment) && segment.horizon() >= lastHorizon) {
             return;
         }
+        addAndKeepAll(segment);
+        compactIfWasteful();
+    }
+
+    /** Keeps each write, also one that another segment of its range has left out as superseded. */
+    void addAndKeepAll(Segment segment) {
         if (segment.horizon() != passHorizon && (isEmpty() || segment.after() <= segments.firstKey())) {
             passHorizon = segment.horizon();
             passSize = Need.NONE;

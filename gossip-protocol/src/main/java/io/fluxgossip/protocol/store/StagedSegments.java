@@ -90,7 +90,7 @@ public final class StagedSegments {
         }
         keyIndex.heapAccount().addStaged(-stage.bytes());
         if (keepsEarlierStates) {
-            stage.addWithoutCompacting(segment);
+            stage.addAndKeepAll(segment);
         } else {
             stage.add(segment);
         }

@@ -7,11 +7,13 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a restart shows of a history with steps that needs several records. */
@@ -66,6 +68,21 @@ class JournalStepsTest {
 
         assertThat(records).hasSize(3);
         assertThat(keysAfterRestart()).isEqualTo(12);
+    }
+
+    @Test
+    void restartHasAStoredWriteThatAnUnfinishedCopyLeftOutAsSuperseded() {
+        Segment copyWithoutTheSixth =
+                new Segment(WRITER, 5, 7, writes(6, 7, 7, 0).entries()).withHorizon(7);
+        List<Segment> old = List.of(writes(0, 3, 3, 0));
+        List<Segment> copy = List.of(writes(0, 5, 8, 4), copyWithoutTheSixth);
+        List<Segment> changes = List.of(writes(3, 6, 8, 4), writes(6, 8, 8, 0));
+        Stream.of(old, copy, changes)
+                .flatMap(List::stream)
+                .forEach(segment ->
+                        records.add(new State("t", new Delta(List.of(segment)), new Delta(List.of()), false)));
+
+        assertThat(keysAfterRestart()).isEqualTo(8);
     }
 
     @Test
