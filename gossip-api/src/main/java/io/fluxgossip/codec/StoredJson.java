@@ -33,7 +33,7 @@ public final class StoredJson {
     /** The fallbacks that the classes of the parts so far have named. */
     private final Map<Class<?>, Fallback> fallbacks = new HashMap<>();
 
-    /** False unless a plain class encloses the current part. A generic one does not name the class of its elements. */
+    /** Whether a class without type parameters encloses the current part, so that its declared type is known. */
     private boolean areFallbacksKnown;
 
     private StoredJson(JsonFormat<?> format, Object stored, JsonTree.Written known) {

@@ -59,7 +59,10 @@ final class Rewrites {
         generations.beginRewrite(fromStart);
     }
 
-    /** Returns how many pieces of a copy follow each piece of changes. Where room is short, fewer changes pile up. */
+    /**
+     * Returns how many pieces of a copy follow each piece of changes. On a tight disk the copy gets two, so that fewer
+     * changes are stored before it frees the old records.
+     */
     int piecesPerTurn() {
         return journal.roomForACopy() == Long.MAX_VALUE ? 1 : 2;
     }

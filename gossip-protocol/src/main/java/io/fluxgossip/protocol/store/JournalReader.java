@@ -35,8 +35,8 @@ public final class JournalReader {
     private final Replica replica;
 
     /**
-     * The origins whose history has begun again, in a copy beside the records that it was to replace. That copy is read
-     * before the changes that were stored meanwhile, and may name a step that a crash has lost.
+     * The origins that occur both in older records and in a copy. Their waiting segments are kept in full, because the
+     * copy may omit a confirmed write that was superseded by a write which a crash then lost.
      */
     private final Set<NodeId> copiedOrigins = new TreeSet<>();
 
