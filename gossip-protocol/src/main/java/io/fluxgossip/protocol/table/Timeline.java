@@ -60,13 +60,17 @@ public abstract class Timeline<A> {
 
     abstract A newArray(int length);
 
-    /** Clears the slots {@code [from, to)}, so that removed items can be garbage collected. */
+    /** Clears the elements {@code [from, to)}, so that removed items can be garbage collected. */
     abstract void clear(A items, int from, int to);
 
-    /** Consecutive items in the slots {@code [0, size)} of two parallel arrays. */
+    /**
+     * Consecutive items in the slots {@code [0, size)}, which begin at an offset in two parallel arrays. So removing
+     * the oldest item, as a writer does that refreshes its keys in rotation, moves no other.
+     */
     private final class Block {
         private long[] timestamps;
         private A items;
+        private int offset;
         private int size;
 
         Block(int capacity) {
@@ -76,29 +80,48 @@ public abstract class Timeline<A> {
 
         /** Returns the first slot with a higher timestamp; {@code size} if there is none. */
         int slotAfter(long timestamp) {
-            if (size == 0 || timestamps[size - 1] <= timestamp) {
+            if (size == 0 || timestamps[offset + size - 1] <= timestamp) {
                 return size;
             }
-            int slot = Arrays.binarySearch(timestamps, 0, size, timestamp);
-            return slot < 0 ? -slot - 1 : slot + 1;
+            int index = Arrays.binarySearch(timestamps, offset, offset + size, timestamp);
+            return (index < 0 ? -index - 1 : index + 1) - offset;
         }
 
         /** Inserts a timestamp at a slot, and moves the later items up. The item itself is not set. */
         void insertSlot(int slot, long timestamp) {
             if (size == timestamps.length) {
                 resize(2 * size);
+            } else if (offset + size == timestamps.length) {
+                moveToStart();
             }
             if (slot < size) {
                 copy(slot, size, this, slot + 1);
             }
-            timestamps[slot] = timestamp;
+            timestamps[offset + slot] = timestamp;
             size++;
         }
 
-        /** Removes the slots {@code [from, to)}. The only block of a timeline shrinks if under a quarter is used. */
+        private void moveToStart() {
+            copy(0, size, this, -offset);
+            clear(items, size, offset + size);
+            offset = 0;
+        }
+
+        /**
+         * Removes the slots {@code [from, to)}, by moving the items on the side that has fewer. The only block of a
+         * timeline shrinks if under a quarter is used.
+         */
         void removeSlots(int from, int to) {
-            copy(to, size, this, from);
-            truncate(size - (to - from));
+            int count = to - from;
+            if (from < size - to) {
+                copy(0, from, this, count);
+                clear(items, offset, offset + count);
+                offset += count;
+                size -= count;
+            } else {
+                copy(to, size, this, from);
+                truncate(size - count);
+            }
             boolean isSparse = size < timestamps.length / 4 && timestamps.length > INITIAL_BLOCK_CAPACITY;
             if (blocks.size() == 1 && isSparse) {
                 resize(timestamps.length / 2);
@@ -106,15 +129,15 @@ public abstract class Timeline<A> {
         }
 
         void truncate(int newSize) {
-            clear(items, newSize, size);
+            clear(items, offset + newSize, offset + size);
             size = newSize;
         }
 
         /** Copies the slots {@code [from, to)} into a block, which must have room for them. Sizes are not updated. */
         @SuppressWarnings("SuspiciousSystemArraycopy") // A is an array
         void copy(int from, int to, Block target, int targetSlot) {
-            System.arraycopy(timestamps, from, target.timestamps, targetSlot, to - from);
-            System.arraycopy(items, from, target.items, targetSlot, to - from);
+            System.arraycopy(timestamps, offset + from, target.timestamps, target.offset + targetSlot, to - from);
+            System.arraycopy(items, offset + from, target.items, target.offset + targetSlot, to - from);
         }
 
         private void resize(int capacity) {
@@ -122,6 +145,7 @@ public abstract class Timeline<A> {
             copy(0, size, resized, 0);
             timestamps = resized.timestamps;
             items = resized.items;
+            offset = 0;
         }
     }
 
@@ -137,15 +161,19 @@ public abstract class Timeline<A> {
 
     /** Returns the timestamp of the item at a position. */
     public long timestamp(int position) {
-        return blockAt(position).timestamps[slotOf(position)];
+        return blockAt(position).timestamps[indexOf(position)];
     }
 
-    /** Returns the array that contains the item at a position. {@link #slotOf} gives its index in that array. */
+    /** Returns the array that contains the item at a position. {@link #indexOf} gives its index in that array. */
     A itemsAt(int position) {
         return blockAt(position).items;
     }
 
-    static int slotOf(int position) {
+    int indexOf(int position) {
+        return blockAt(position).offset + slotOf(position);
+    }
+
+    private static int slotOf(int position) {
         return position & (BLOCK_SIZE - 1);
     }
 
@@ -277,6 +305,7 @@ public abstract class Timeline<A> {
     private void addBlockAfterFull(int blockIndex, long timestamp) {
         Block full = blocks.get(blockIndex);
         Block added = spare == null ? new Block(BLOCK_SIZE) : spare;
+        added.offset = 0;
         spare = null;
         boolean isAppend = full.slotAfter(timestamp) == BLOCK_SIZE && blockIndex == blocks.size() - 1;
         if (isAppend) {

@@ -90,6 +90,25 @@ class TimelineTest {
         }
     }
 
+    /** Mostly the oldest item is replaced by a new one. Some arrive late, and split a block. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 255, 256, 1_000})
+    void timelineMatchesASortedMapWhileItsItemsRotate(int size) {
+        SplittableRandom random = new SplittableRandom(size);
+        EntryTimeline timeline = new EntryTimeline();
+        NavigableMap<Long, Entry> model = new TreeMap<>();
+        for (long latest = 2; latest < STEPS; latest += 2) {
+            long added = random.nextInt(20) == 0 ? random.nextLong(Math.max(1, latest - 2L * size), latest) : latest;
+            if (model.putIfAbsent(added, entry(added)) == null) {
+                timeline.add(entry(added));
+            }
+            if (model.size() > size) {
+                timeline.remove(model.pollFirstEntry().getKey());
+            }
+            assertThat(all(timeline)).isEqualTo(List.copyOf(model.values()));
+        }
+    }
+
     @Test
     void removeUpToDropsAllOlderEntries() {
         EntryTimeline timeline = new EntryTimeline();
