@@ -163,11 +163,16 @@ public final class SameContent {
         if (visited.put(one, other) == other) {
             return true;
         }
-        return FIELDS.get(one.getClass())
-                .map(fields -> fields.stream().filter(isCompared).allMatch(field -> haveSame(field, one, other, depth)))
-                .orElseGet(() -> one instanceof Record
-                        && one.equals(other)
-                        && one.toString().equals(other.toString()));
+        Optional<List<Field>> fields = FIELDS.get(one.getClass());
+        if (fields.isEmpty()) {
+            return one instanceof Record && one.equals(other) && one.toString().equals(other.toString());
+        }
+        for (Field field : fields.get()) {
+            if (isCompared.test(field) && !haveSame(field, one, other, depth)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static @Nullable Object read(Field field, Object owner) {

@@ -18,6 +18,7 @@ import io.fluxgossip.model.ViewException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,17 @@ class ViewOfStreamTest {
                 .containsExactly(
                         new Diff<>(true, Map.of("tea", 1, "rum", 9), Set.of()),
                         new Diff<>(false, Map.of("gin", 7), Set.of("rum")));
+    }
+
+    @Test
+    void rowsThatAMapOmitsOrHasAsNullAreRemoved() {
+        TestSubscriber<Map<String, Integer>> states = subscribe(prices.states());
+
+        poll(Map.of("tea", 1, "rum", 9, "gin", 7, "ale", 3));
+        poll(Map.of("tea", 1, "rum", 9));
+        poll(Collections.singletonMap("tea", null));
+
+        assertThat(states.getReceivedOnNext()).hasSize(3).endsWith(Map.of("tea", 1, "rum", 9), Map.of());
     }
 
     @Test

@@ -6,7 +6,9 @@ import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Rows;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -42,17 +44,26 @@ public final class StreamSources {
             if (diff.reset() && diff.put() instanceof Rows<K, V> ofAnotherView) {
                 next = ofAnotherView;
             } else {
-                for (K key : diff.reset() ? next.keySet() : diff.removed()) {
-                    if (!diff.put().containsKey(key)) {
-                        next = next.with(key, null);
-                    }
-                }
                 for (Map.Entry<K, V> row : diff.put().entrySet()) {
                     next = next.withIfChanged(row.getKey(), row.getValue());
+                }
+                for (K key : diff.reset() ? omittedKeys(next, diff.put()) : diff.removed()) {
+                    next = next.with(key, null);
                 }
             }
             rows = next;
             return next;
+        }
+
+        /** Returns the keys that rows have besides those of a reset. Mostly their number shows that there are none. */
+        private List<K> omittedKeys(Rows<K, V> all, Map<K, V> ofReset) {
+            boolean hasNone = all.size()
+                    == ofReset.values().stream().filter(Objects::nonNull).count();
+            return hasNone
+                    ? List.of()
+                    : all.keySet().stream()
+                            .filter(key -> !ofReset.containsKey(key))
+                            .toList();
         }
     }
 
