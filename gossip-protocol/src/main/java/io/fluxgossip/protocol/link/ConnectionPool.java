@@ -55,18 +55,17 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     /**
      * Time that this node waits for a new one: as long as a dial may take. On a throttled or distant node it does take
-     * that long, and a second dial from this side would double the work.
+     * that long, and a second dial from this side would double the work. The wait goes on while the new node
+     * {@linkplain #mayBeThrottled may be throttled}.
      */
     private static final long EXPECT_NEW_NODE_MILLIS = 10_000;
-
-    /** Time after its start within which a node dials the older ones, instead of leaving that to their names. */
-    private static final long NEW_NODE_MILLIS = 30_000;
 
     private final CoreContext context;
     private final Peers peers;
     private final KnownNodes nodes;
     private final Function<PeerLink, Conversation> conversations;
     private final InitialSync initialSync;
+    private final NewNodes newNodes;
 
     private final Map<NodeId, PeerLink> links = new LinkedHashMap<>();
     private final LinkPhases phases = new LinkPhases();
@@ -98,6 +97,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         this.nodes = nodes;
         this.conversations = conversations;
         this.initialSync = new InitialSync(context, peers.withoutObservers());
+        this.newNodes = new NewNodes(context);
         this.reconnectAlarm = new Alarm(context, Timer.of(Timer.Kind.RECONNECT));
         this.idleAlarm = new Alarm(context, Timer.of(Timer.Kind.IDLE_CHECK));
         this.expectedAlarm = new Alarm(context, Timer.of(Timer.Kind.OPEN_EXPECTED));
@@ -184,7 +184,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         PeerLink link = create(peer);
         phases.enter(link, Phase.EXPECTED);
         if (isAboutToDial(peer)) {
-            link.expectUntil(context.nowMillis() + EXPECT_NEW_NODE_MILLIS);
+            link.beginFirstMeeting(context.nowMillis());
         }
         expectedAlarm.armWithJitter(EXPECT_MILLIS);
         return link;
@@ -192,7 +192,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     /** A new node dials each member that it has not met, if it may keep so many connections. */
     private boolean isAboutToDial(NodeId peer) {
-        return context.wallMillis() - peer.generation() < NEW_NODE_MILLIS
+        return newNodes.isNew(peer)
                 && peer.generation() > context.self().generation()
                 && nodes.isPending(peer)
                 && canKeep(peers.size());
@@ -204,7 +204,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
      */
     private boolean dialsFirst(NodeId peer) {
         NodeId self = context.self();
-        boolean isOneNew = context.wallMillis() - Math.max(self.generation(), peer.generation()) < NEW_NODE_MILLIS;
+        boolean isOneNew = newNodes.isNew(self) || newNodes.isNew(peer);
         if (isOneNew && self.generation() != peer.generation()) {
             return self.generation() > peer.generation();
         }
@@ -226,12 +226,22 @@ public final class ConnectionPool implements PeerSelection.Connections {
     public void openExpected() {
         expectedAlarm.onFired();
         for (PeerLink link : List.copyOf(phases.in(Phase.EXPECTED))) {
-            if (link.isExpectedAt(context.nowMillis())) {
+            if (isStillExpected(link)) {
                 expectedAlarm.armWithJitter(EXPECT_MILLIS);
             } else {
                 openWhenRoom(link);
             }
         }
+    }
+
+    private boolean isStillExpected(PeerLink link) {
+        return link.firstMeetingMillis().stream()
+                .anyMatch(since -> context.nowMillis() - since < EXPECT_NEW_NODE_MILLIS || mayBeThrottled(link.peer()));
+    }
+
+    /** See {@link NewNodes#mayBeThrottled}. */
+    public boolean mayBeThrottled(NodeId peer) {
+        return newNodes.mayBeThrottled(peer);
     }
 
     private PeerLink create(NodeId peer) {
@@ -252,6 +262,9 @@ public final class ConnectionPool implements PeerSelection.Connections {
     private void dial(PeerLink link) {
         phases.enter(link, Phase.DIALLING);
         link.setOutgoing(true);
+        if (nodes.isPending(link.peer())) {
+            link.beginFirstMeeting(context.nowMillis());
+        }
         context.add(new Effect.Connect(link.peer(), nodes.addressOf(link.peer())));
     }
 
@@ -271,6 +284,8 @@ public final class ConnectionPool implements PeerSelection.Connections {
         }
         phases.enter(link, Phase.UP);
         revision++;
+        link.firstMeetingMillis().ifPresent(since -> newNodes.onMet(peer, context.nowMillis() - since));
+        link.endFirstMeeting();
         link.onOpened(context.nowMillis());
         context.defer(FollowUp.CONNECTIONS);
         if (isKept(link)) {
@@ -314,6 +329,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
             unreached.add(link);
             if (link.phase() != Phase.EXPECTED) {
                 phases.enter(link, Phase.RESTING);
+                link.endFirstMeeting();
             }
             reconnectAlarm.armWithJitter(RECONNECT_MILLIS);
         }
@@ -329,7 +345,8 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     /**
      * Dials a peer again whose connection has been silent since a request: a firewall may have forgotten it, or TCP may
-     * wait long for its next retransmission. The old connection stays in use until the new one is open.
+     * wait long for its next retransmission. The old connection stays in use until the new one is open. A peer that
+     * {@linkplain #mayBeThrottled may be throttled} is not dialled, since a handshake would add to its load.
      */
     public void renewIfSilent(NodeId peer, long sinceMillis) {
         PeerLink link = up(peer);
@@ -337,7 +354,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
             return;
         }
         link.onUnanswered(sinceMillis);
-        if (link.tryRenew(context.nowMillis())) {
+        if (!mayBeThrottled(peer) && link.tryRenew(context.nowMillis())) {
             context.add(new Effect.Renew(peer, nodes.addressOf(peer)));
         }
     }

@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.link;
 
 import io.fluxgossip.model.NodeId;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
@@ -52,7 +53,7 @@ public final class PeerLink {
     private long renewedMillis;
     private long signOfLifeMillis;
     private long clockSentMillis;
-    private long expectedUntilMillis;
+    private OptionalLong firstMeetingMillis = OptionalLong.empty();
 
     PeerLink(NodeId peer, long number, Function<PeerLink, Conversation> conversations) {
         this.peer = peer;
@@ -60,13 +61,18 @@ public final class PeerLink {
         this.conversation = conversations.apply(this);
     }
 
-    /** Leaves the dial to the peer until that time. */
-    void expectUntil(long millis) {
-        expectedUntilMillis = millis;
+    /** Records that one side is dialling the other, and that the two nodes have not met before. */
+    void beginFirstMeeting(long nowMillis) {
+        firstMeetingMillis = OptionalLong.of(nowMillis);
     }
 
-    boolean isExpectedAt(long nowMillis) {
-        return nowMillis < expectedUntilMillis;
+    void endFirstMeeting() {
+        firstMeetingMillis = OptionalLong.empty();
+    }
+
+    /** Returns when a first meeting began that is under way; empty if there is none. */
+    OptionalLong firstMeetingMillis() {
+        return firstMeetingMillis;
     }
 
     public NodeId peer() {

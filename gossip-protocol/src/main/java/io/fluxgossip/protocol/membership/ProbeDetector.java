@@ -189,7 +189,8 @@ final class ProbeDetector {
     }
 
     /**
-     * Handles an attempt that got no answer in time: retries the probe, or gives it up if no attempt is left.
+     * Handles an attempt that got no answer in time: retries the probe, or gives it up if no attempt is left. An
+     * ordinary probe of a member that may be throttled is dropped.
      *
      * @param wasPaused whether this node was paused; the silence then says nothing, and the probe is dropped
      */
@@ -199,7 +200,8 @@ final class ProbeDetector {
             return;
         }
         probe.receivingTries = health.hasReceivedSince(probe.attemptStartMillis) ? probe.receivingTries + 1 : 0;
-        if (wasPaused || hasRefuted(peer, probe)) {
+        boolean isExcused = !probe.isFinal && messenger.mayBeThrottled(peer);
+        if (wasPaused || isExcused || hasRefuted(peer, probe)) {
             probes.remove(peer);
         } else if (claimAnotherTry(peer, probe)) {
             boolean isRefused = probe.refusedSinceMillis != null;

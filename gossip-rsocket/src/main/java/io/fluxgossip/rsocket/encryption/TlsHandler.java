@@ -6,10 +6,8 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import reactor.core.publisher.Mono;
@@ -26,7 +24,7 @@ final class TlsHandler extends SslHandler {
         private final Channel channel;
         private final Executor thread;
         private final AtomicInteger unfinished = new AtomicInteger();
-        private volatile OptionalLong lastEndNanos = OptionalLong.empty();
+        private final AtomicBoolean hasEnded = new AtomicBoolean();
 
         Computations(Channel channel, Executor thread) {
             this.channel = channel;
@@ -42,7 +40,7 @@ final class TlsHandler extends SslHandler {
                         computation.run();
                     }
                 } finally {
-                    lastEndNanos = OptionalLong.of(System.nanoTime());
+                    hasEnded.set(true);
                     unfinished.decrementAndGet();
                 }
             });
@@ -80,14 +78,9 @@ final class TlsHandler extends SslHandler {
         }));
     }
 
-    /** Returns the time since the last computation; zero during one, and empty if the peer has not sent anything. */
-    Optional<Duration> timeSinceOwnTurn() {
-        if (isComputing()) {
-            return Optional.of(Duration.ZERO);
-        }
-        return computations.lastEndNanos.stream()
-                .mapToObj(end -> Duration.ofNanos(System.nanoTime() - end))
-                .findAny();
+    /** Returns whether a computation is unfinished, or has ended since the last call. */
+    boolean takeHasComputed() {
+        return isComputing() || computations.hasEnded.getAndSet(false);
     }
 
     private boolean isComputing() {

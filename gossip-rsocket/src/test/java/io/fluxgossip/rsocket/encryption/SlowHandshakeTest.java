@@ -14,19 +14,22 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
- * The time for which a TLS handshake waits for this node's own thread neither counts against the peer nor starves it.
+ * The time for which a TLS handshake waits for this node's own threads neither counts against the peer nor starves it.
  */
 class SlowHandshakeTest {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(50);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -42,7 +45,11 @@ class SlowHandshakeTest {
     void silentPeerTimesOut() throws Exception {
         accept();
 
-        assertThat(timeout.whenExpired().toFuture()).succeedsWithin(LIMIT);
+        StepVerifier.withVirtualTime(timeout::whenExpired)
+                .then(() -> runEventLoopFor(CONNECT_TIMEOUT))
+                .expectNextCount(1)
+                .expectComplete()
+                .verify(LIMIT);
     }
 
     @Test
@@ -51,12 +58,37 @@ class SlowHandshakeTest {
         channel.writeInbound(Unpooled.wrappedBuffer(clientHello()));
         assertThat(computations).hasSize(1);
 
-        CompletableFuture<?> expiry = timeout.whenExpired().toFuture();
-        Mono.delay(CONNECT_TIMEOUT.multipliedBy(4)).block(LIMIT);
-        assertThat(expiry).isNotDone();
+        expectTimeoutOnlyAfter(() -> {
+            runEventLoopFor(CONNECT_TIMEOUT.multipliedBy(4));
+            computations.remove().run();
+        });
+    }
 
-        computations.remove().run();
-        assertThat(expiry).succeedsWithin(LIMIT);
+    @Test
+    void timeInWhichTheEventLoopIsBusyDoesNotCount() throws Exception {
+        accept();
+
+        expectTimeoutOnlyAfter(() -> VirtualTimeScheduler.get().advanceTimeBy(CONNECT_TIMEOUT.multipliedBy(4)));
+    }
+
+    /** The timeout expires about one connect timeout after this node's own delay. */
+    private void expectTimeoutOnlyAfter(Runnable ownDelay) {
+        AtomicBoolean hasExpired = new AtomicBoolean();
+        StepVerifier.withVirtualTime(() -> timeout.whenExpired().doOnNext(_ -> hasExpired.set(true)))
+                .then(ownDelay)
+                .then(() -> runEventLoopFor(CONNECT_TIMEOUT.minusSeconds(1)))
+                .then(() -> assertThat(hasExpired).isFalse())
+                .then(() -> runEventLoopFor(Duration.ofSeconds(2)))
+                .expectNextCount(1)
+                .expectComplete()
+                .verify(LIMIT);
+    }
+
+    private void runEventLoopFor(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis += 100) {
+            VirtualTimeScheduler.get().advanceTimeBy(Duration.ofMillis(100));
+            channel.runPendingTasks();
+        }
     }
 
     @Test

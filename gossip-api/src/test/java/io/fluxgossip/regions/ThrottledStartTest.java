@@ -1,0 +1,118 @@
+package io.fluxgossip.regions;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberEvent;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** New nodes whose first connections were slow get time to answer, and a real failure is still noticed. */
+class ThrottledStartTest {
+
+    private static final List<String> NEW_NODES = List.of("a", "b", "c", "d");
+
+    /** The delay in each direction with which a first connection takes 6.4 s. */
+    private static final Duration THROTTLED = ofMillis(800);
+
+    private static final Duration STALL = ofSeconds(6);
+
+    @AutoClose
+    private final SimulatedCluster cluster = SimulatedCluster.of(1, TestSeeds.one());
+
+    private final List<String> suspected = new ArrayList<>();
+
+    @Test
+    void stallAfterSlowFirstConnectionsCausesNoSuspicionAndNoDial() {
+        assertThat(startWithDelay(THROTTLED)).isGreaterThan(ofSeconds(5));
+        long dials = dials();
+
+        stall("b");
+
+        assertThat(suspected).isEmpty();
+        assertThat(dials()).isEqualTo(dials);
+    }
+
+    @Test
+    void stallAfterQuickFirstConnectionsIsSuspected() {
+        assertThat(startWithDelay(ofMillis(100))).isLessThan(ofSeconds(5));
+
+        stall("b");
+
+        assertThat(suspected).containsOnly("b");
+    }
+
+    @Test
+    void laterStallIsSuspected() {
+        startWithDelay(THROTTLED);
+        cluster.advance(ofSeconds(10));
+
+        stall("b");
+
+        assertThat(suspected).containsOnly("b");
+    }
+
+    @Test
+    void stallOfAnOldMemberIsSuspected() {
+        cluster.advance(Duration.ofMinutes(2));
+        startWithDelay(THROTTLED);
+
+        stall("n1");
+
+        assertThat(suspected).containsOnly("n1");
+    }
+
+    @Test
+    void endedProcessIsSuspectedAtOnce() {
+        startWithDelay(THROTTLED);
+
+        cluster.hooks().endProcess("b");
+
+        assertThat(cluster.runUntil(() -> suspected.contains("b"))).isLessThan(ofSeconds(3));
+    }
+
+    /** Returns the time until all have met. From then on the delay is short. */
+    private Duration startWithDelay(Duration oneWay) {
+        setDelay(oneWay);
+        for (String name : NEW_NODES) {
+            cluster.add(name, node -> node.seeds(seedsOf(name)))
+                    .members()
+                    .ofType(MemberEvent.Suspected.class)
+                    .subscribe(event -> suspected.add(event.member().id().name()));
+            cluster.advance(ofMillis(10));
+        }
+        Duration time = cluster.runUntil(
+                () -> cluster.nodes().stream().map(GossipNode::currentMembers).allMatch(others -> others.size() == 4));
+        setDelay(ofMillis(1));
+        return time;
+    }
+
+    private Seeds seedsOf(String name) {
+        return Seeds.fixed(cluster.node(name.compareTo("c") < 0 ? "n1" : "a").address());
+    }
+
+    /** Delays all pairs except those of a node and its seed, so that each node has a slow first connection. */
+    private void setDelay(Duration oneWay) {
+        cluster.latency(List.of("n1", "b"), List.of("c", "d"), oneWay);
+        cluster.latency(List.of("a"), List.of("b"), oneWay);
+    }
+
+    private void stall(String name) {
+        cluster.pause(name, STALL);
+        cluster.advance(STALL.plusSeconds(2));
+    }
+
+    private long dials() {
+        return NEW_NODES.stream()
+                .mapToLong(name -> cluster.counts(name).dials())
+                .sum();
+    }
+}

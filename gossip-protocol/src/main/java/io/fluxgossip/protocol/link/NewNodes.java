@@ -1,0 +1,46 @@
+package io.fluxgossip.protocol.link;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.CoreContext;
+
+/**
+ * Knows which nodes have just started, and whether they are short of CPU time.
+ *
+ * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials and probes
+ * would add to that load. A first connection that opens only after a long time shows this: a node that is paused or
+ * gone opens none, and a distant one is quicker.
+ */
+final class NewNodes {
+
+    /** Time after its start for which a node is new. A throttled one needs a minute to meet the members. */
+    private static final long NEW_MILLIS = 120_000;
+
+    /** Time from which a first connection is slow. With a round trip of 600 ms and a cluster key, one takes 3 s. */
+    private static final long SLOW_MILLIS = 5_000;
+
+    /** Time after a slow first connection for which new nodes count as throttled. */
+    private static final long THROTTLED_MILLIS = 10_000;
+
+    private final CoreContext context;
+    private long throttledUntilMillis = Long.MIN_VALUE;
+
+    NewNodes(CoreContext context) {
+        this.context = context;
+    }
+
+    boolean isNew(NodeId node) {
+        return context.wallMillis() - node.generation() < NEW_MILLIS;
+    }
+
+    /** Records the time that the first connection to a peer has taken to open. */
+    void onMet(NodeId peer, long tookMillis) {
+        if (tookMillis >= SLOW_MILLIS && (isNew(peer) || isNew(context.self()))) {
+            throttledUntilMillis = context.nowMillis() + THROTTLED_MILLIS;
+        }
+    }
+
+    /** Returns whether a peer is new, and a slow first connection has just opened, so that its silence says little. */
+    boolean mayBeThrottled(NodeId peer) {
+        return context.nowMillis() < throttledUntilMillis && isNew(peer);
+    }
+}
