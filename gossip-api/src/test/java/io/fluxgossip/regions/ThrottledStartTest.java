@@ -42,6 +42,18 @@ class ThrottledStartTest {
     }
 
     @Test
+    void stallOfASeedThatWasSlowToReachCausesNoSuspicion() {
+        cluster.latency(List.of("n1"), List.of("a"), THROTTLED);
+        GossipNode node = start("a");
+        assertThat(cluster.runUntil(() -> !node.currentMembers().isEmpty())).isGreaterThan(ofSeconds(5));
+        cluster.latency(List.of("n1"), List.of("a"), ofMillis(1)).advance(ofSeconds(2));
+
+        stall("n1");
+
+        assertThat(suspected).isEmpty();
+    }
+
+    @Test
     void stallAfterQuickFirstConnectionsIsSuspected() {
         assertThat(startWithDelay(ofMillis(100))).isLessThan(ofSeconds(5));
 
@@ -83,16 +95,21 @@ class ThrottledStartTest {
     private Duration startWithDelay(Duration oneWay) {
         setDelay(oneWay);
         for (String name : NEW_NODES) {
-            cluster.add(name, node -> node.seeds(seedsOf(name)))
-                    .members()
-                    .ofType(MemberEvent.Suspected.class)
-                    .subscribe(event -> suspected.add(event.member().id().name()));
+            start(name);
             cluster.advance(ofMillis(10));
         }
         Duration time = cluster.runUntil(
                 () -> cluster.nodes().stream().map(GossipNode::currentMembers).allMatch(others -> others.size() == 4));
         setDelay(ofMillis(1));
         return time;
+    }
+
+    private GossipNode start(String name) {
+        GossipNode node = cluster.add(name, spec -> spec.seeds(seedsOf(name)));
+        node.members()
+                .ofType(MemberEvent.Suspected.class)
+                .subscribe(event -> suspected.add(event.member().id().name()));
+        return node;
     }
 
     private Seeds seedsOf(String name) {

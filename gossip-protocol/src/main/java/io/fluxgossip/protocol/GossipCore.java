@@ -482,6 +482,11 @@ public final class GossipCore {
         parts.rounds.onConnected(link);
     }
 
+    /** Reports the time that the dial of a seed has taken, which shows whether new nodes are throttled. */
+    public List<Effect> seedReached(long now, NodeId seed, long tookMillis) {
+        return end.process(now, () -> parts.links.onSeedReached(seed, tookMillis));
+    }
+
     /** Reports that a connection has closed. If messages may have been lost, a new one compares all topics. */
     public List<Effect> linkDown(long now, NodeId peer) {
         return end.process(now, () -> {

@@ -294,6 +294,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return link;
     }
 
+    /** Records the time that a dial has taken which this pool has not asked for. */
+    public void onSeedReached(NodeId seed, long tookMillis) {
+        newNodes.onMet(seed, tookMillis);
+    }
+
     // Failures
 
     /**
