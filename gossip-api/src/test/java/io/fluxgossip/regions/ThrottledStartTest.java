@@ -11,9 +11,14 @@ import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** New nodes whose first connections were slow get time to answer, and a real failure is still noticed. */
 class ThrottledStartTest {
@@ -89,6 +94,45 @@ class ThrottledStartTest {
         cluster.hooks().endProcess("b");
 
         assertThat(cluster.runUntil(() -> suspected.contains("b"))).isLessThan(ofSeconds(3));
+    }
+
+    /** Only the holder has had a slow first connection, so the majority declares it failed at the usual pace. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void holderThatIsCutOffStopsBeforeItsSuccessorStarts(boolean isSilent) {
+        List.of("a", "b").forEach(this::start);
+        Set<String> running = new HashSet<>();
+        List<Set<String>> runningAtStarts = new ArrayList<>();
+        for (GossipNode node : cluster.nodes()) {
+            String name = node.id().name();
+            Runnable onStart = () -> {
+                running.add(name);
+                runningAtStarts.add(Set.copyOf(running));
+            };
+            node.singleton("job")
+                    .atLeast(2)
+                    .run(stop -> stop.doFirst(onStart).doFinally(_ -> running.remove(name)))
+                    .subscribe();
+        }
+        cluster.advance(ofSeconds(20));
+        String holder = running.iterator().next();
+        List<String> others = Stream.of("n1", "a", "b", "x")
+                .filter(name -> !name.equals(holder))
+                .toList();
+        cluster.latency(List.of(holder), List.of("x"), THROTTLED);
+        GossipNode joiner = cluster.add(
+                "x",
+                spec -> spec.seeds(Seeds.fixed(cluster.node(others.getFirst()).address())));
+        assertThat(cluster.runUntil(() -> joiner.currentMembers().size() == 3)).isGreaterThan(ofSeconds(5));
+
+        if (isSilent) {
+            cluster.cutSilently(List.of(holder), others);
+        } else {
+            cluster.partition(holder);
+        }
+        cluster.runUntil(() -> runningAtStarts.size() == 2);
+
+        assertThat(runningAtStarts.getLast()).hasSize(1).doesNotContain(holder);
     }
 
     /** Returns the time until all have met. From then on the delay is short. */

@@ -55,7 +55,7 @@ public final class StreamSources {
             return next;
         }
 
-        /** Returns the keys that rows have besides those of a reset. Mostly their number shows that there are none. */
+        /** Returns the keys that a reset omits, once its rows are applied. Equal sizes show that there are none. */
         private List<K> omittedKeys(Rows<K, V> all, Map<K, V> ofReset) {
             boolean hasNone = all.size()
                     == ofReset.values().stream().filter(Objects::nonNull).count();

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -199,13 +200,13 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     /**
-     * A new node dials, since it knows the members before they know it. Otherwise the lower name does, which spreads
-     * the dials after a partition over both sides.
+     * For a first meeting a new node dials, since it knows the members before they know it. Otherwise the lower name
+     * does, which spreads the dials after a partition over both sides.
      */
     private boolean dialsFirst(NodeId peer) {
         NodeId self = context.self();
         boolean isOneNew = newNodes.isNew(self) || newNodes.isNew(peer);
-        if (isOneNew && self.generation() != peer.generation()) {
+        if (isOneNew && nodes.isPending(peer) && self.generation() != peer.generation()) {
             return self.generation() > peer.generation();
         }
         return self.compareTo(peer) < 0;
@@ -235,8 +236,9 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     private boolean isStillExpected(PeerLink link) {
-        return link.firstMeetingMillis().stream()
-                .anyMatch(since -> context.nowMillis() - since < EXPECT_NEW_NODE_MILLIS || mayBeThrottled(link.peer()));
+        OptionalLong since = link.firstMeetingMillis();
+        return since.isPresent()
+                && (context.nowMillis() - since.getAsLong() < EXPECT_NEW_NODE_MILLIS || mayBeThrottled(link.peer()));
     }
 
     /** See {@link NewNodes#mayBeThrottled}. */

@@ -7,8 +7,8 @@ import io.fluxgossip.protocol.context.CoreContext;
  * Knows which nodes have just started, and whether they are short of CPU time.
  *
  * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials and probes
- * would add to that load. A first connection that opens only after a long time shows this: a node that is paused or
- * gone opens none, and a distant one is quicker.
+ * would add to that load. A first connection that opens only after a long time suggests this. A pause or lost packets
+ * look the same, so the patience that follows is short.
  */
 final class NewNodes {
 

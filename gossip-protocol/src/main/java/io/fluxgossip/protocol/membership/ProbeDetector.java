@@ -55,6 +55,12 @@ final class ProbeDetector {
     /** The default of {@link #refusalTimeoutMillis}, as a multiple of {@link Detection#timeout}. */
     private static final int DEFAULT_REFUSAL_TIMEOUTS = 9;
 
+    /**
+     * Factor for the timeouts of an ordinary probe of a member that may be throttled. A node that is cut off must still
+     * suspect the members, and so stop its singletons, well before they declare it failed.
+     */
+    private static final int THROTTLED_FACTOR = 3;
+
     /** Number of attempts in a row during which other messages must arrive for an accusation to be public. */
     private static final int RECEIVING_TRIES = 2;
 
@@ -182,15 +188,20 @@ final class ProbeDetector {
     private void armTimeout(NodeId peer, Probe probe) {
         probe.timerNumber = ++lastTimerNumber;
         probe.attemptStartMillis = context.nowMillis();
+        context.arm(Timer.of(Timer.Kind.PROBE_TIMEOUT, peer, probe.timerNumber), timeoutMillisOf(peer, probe));
+    }
+
+    private long timeoutMillisOf(NodeId peer, Probe probe) {
         long millis = detection.timeout().toMillis();
-        context.arm(
-                Timer.of(Timer.Kind.PROBE_TIMEOUT, peer, probe.timerNumber),
-                probe.refusedSinceMillis == null ? health.scaled(millis) : millis);
+        if (probe.refusedSinceMillis != null) {
+            return millis;
+        }
+        boolean isPatient = !probe.isFinal && !probe.isUndiallable && messenger.mayBeThrottled(peer);
+        return Math.max(health.scaled(millis), isPatient ? THROTTLED_FACTOR * millis : 0);
     }
 
     /**
-     * Handles an attempt that got no answer in time: retries the probe, or gives it up if no attempt is left. An
-     * ordinary probe of a member that may be throttled is dropped.
+     * Handles an attempt that got no answer in time: retries the probe, or gives it up if no attempt is left.
      *
      * @param wasPaused whether this node was paused; the silence then says nothing, and the probe is dropped
      */
@@ -200,8 +211,7 @@ final class ProbeDetector {
             return;
         }
         probe.receivingTries = health.hasReceivedSince(probe.attemptStartMillis) ? probe.receivingTries + 1 : 0;
-        boolean isExcused = !probe.isFinal && messenger.mayBeThrottled(peer);
-        if (wasPaused || isExcused || hasRefuted(peer, probe)) {
+        if (wasPaused || hasRefuted(peer, probe)) {
             probes.remove(peer);
         } else if (claimAnotherTry(peer, probe)) {
             boolean isRefused = probe.refusedSinceMillis != null;

@@ -22,7 +22,7 @@ public final class DormantTombstones extends Timeline<long[]> {
 
     /** Returns the tombstone at a position of this {@link Timeline}. */
     public DormantTombstone get(int position) {
-        return new DormantTombstone(itemsAt(position)[indexOf(position)], timestamp(position));
+        return new DormantTombstone(itemsAt(position)[arrayIndexOf(position)], timestamp(position));
     }
 
     /** Returns the tombstones with a timestamp in {@code (after, upTo]}, oldest first. */
@@ -39,7 +39,7 @@ public final class DormantTombstones extends Timeline<long[]> {
     /** Adds a tombstone. No other tombstone may have this timestamp. */
     public void add(long keyHash, long timestamp) {
         int position = insertSlot(timestamp);
-        itemsAt(position)[indexOf(position)] = keyHash;
+        itemsAt(position)[arrayIndexOf(position)] = keyHash;
     }
 
     /** Removes the tombstone with this timestamp, which must exist. */

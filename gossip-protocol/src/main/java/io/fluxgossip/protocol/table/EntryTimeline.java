@@ -29,7 +29,7 @@ public final class EntryTimeline extends Timeline<Entry[]> {
 
     /** Returns the entry at a position of this {@link Timeline}. */
     public Entry get(int position) {
-        Entry entry = itemsAt(position)[indexOf(position)];
+        Entry entry = itemsAt(position)[arrayIndexOf(position)];
         if (entry != null) {
             return entry;
         }
@@ -40,13 +40,13 @@ public final class EntryTimeline extends Timeline<Entry[]> {
     /** Adds an entry. No other entry may have its timestamp. */
     public void add(Entry entry) {
         int position = insertSlot(entry.timestamp());
-        itemsAt(position)[indexOf(position)] = entry;
+        itemsAt(position)[arrayIndexOf(position)] = entry;
     }
 
     /** Replaces the entry with the same timestamp, which must exist. */
     public void replace(Entry entry) {
         int position = positionOf(entry.timestamp());
-        itemsAt(position)[indexOf(position)] = entry;
+        itemsAt(position)[arrayIndexOf(position)] = entry;
     }
 
     /** Removes the entry with this timestamp, which must exist. */
@@ -56,7 +56,7 @@ public final class EntryTimeline extends Timeline<Entry[]> {
 
     void addPacked(long timestamp) {
         int position = insertSlot(timestamp);
-        clear(itemsAt(position), indexOf(position), indexOf(position) + 1);
+        clear(itemsAt(position), arrayIndexOf(position), arrayIndexOf(position) + 1);
     }
 
     @Nullable

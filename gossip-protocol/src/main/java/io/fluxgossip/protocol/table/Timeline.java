@@ -161,15 +161,15 @@ public abstract class Timeline<A> {
 
     /** Returns the timestamp of the item at a position. */
     public long timestamp(int position) {
-        return blockAt(position).timestamps[indexOf(position)];
+        return blockAt(position).timestamps[arrayIndexOf(position)];
     }
 
-    /** Returns the array that contains the item at a position. {@link #indexOf} gives its index in that array. */
+    /** Returns the array that contains the item at a position. {@link #arrayIndexOf} gives its index in that array. */
     A itemsAt(int position) {
         return blockAt(position).items;
     }
 
-    int indexOf(int position) {
+    int arrayIndexOf(int position) {
         return blockAt(position).offset + slotOf(position);
     }
 

@@ -28,7 +28,7 @@ public final class HandshakeTimeout {
     }
 
     /** Emits once, when the time is over. */
-    public Mono<Integer> whenExpired() {
+    public Mono<?> whenExpired() {
         return Mono.delay(step)
                 .flatMap(_ -> checkProgress())
                 .repeat()

@@ -80,7 +80,8 @@ final class TlsHandler extends SslHandler {
 
     /** Returns whether a computation is unfinished, or has ended since the last call. */
     boolean takeHasComputed() {
-        return isComputing() || computations.hasEnded.getAndSet(false);
+        boolean wasComputing = isComputing();
+        return computations.hasEnded.getAndSet(false) || wasComputing;
     }
 
     private boolean isComputing() {
