@@ -8,9 +8,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The time for which the peer may be silent while one connection is set up. Time in which this node is busy does not
- * count: the limit passes in steps, each of which waits for the event loop. It begins again after each computation of
- * the TLS handshake, since the peer has answered then.
+ * Limits how long the peer may be silent while one connection is set up.
+ *
+ * <p>A timer checks the connection {@value #STEPS} times within the limit. Each check runs on the event loop, so a busy
+ * loop postpones the timeout. The count restarts after each TLS computation, since the peer has answered by then.
  */
 public final class HandshakeTimeout {
 
