@@ -102,7 +102,8 @@ public abstract class Timeline<A> {
         }
 
         private void moveToStart() {
-            copy(0, size, this, -offset);
+            System.arraycopy(timestamps, offset, timestamps, 0, size);
+            System.arraycopy(items, offset, items, 0, size);
             clear(items, size, offset + size);
             offset = 0;
         }
