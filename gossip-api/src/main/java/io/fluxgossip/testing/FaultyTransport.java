@@ -9,6 +9,7 @@ import io.fluxgossip.testing.FaultyNetwork.Sent;
 import io.fluxgossip.testing.FaultyNetwork.Way;
 import io.fluxgossip.transport.Transport;
 import java.net.NoRouteToHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import reactor.core.publisher.Flux;
@@ -150,6 +151,11 @@ final class FaultyTransport implements Transport {
         @Override
         public boolean isOutbound() {
             return connection.isOutbound();
+        }
+
+        @Override
+        public Duration age() {
+            return connection.age();
         }
 
         /** Sends, delays or loses a message. A lost one blocks the next for as long as a delivered one would. */

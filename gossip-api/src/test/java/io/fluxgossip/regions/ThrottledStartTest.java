@@ -28,6 +28,9 @@ class ThrottledStartTest {
     /** The delay in each direction with which a first connection takes 6.4 s. */
     private static final Duration THROTTLED = ofMillis(800);
 
+    /** The delay with which a first connection takes 9.6 s, just within the limit of a dial. */
+    private static final Duration MORE_THROTTLED = ofMillis(1_200);
+
     private static final Duration STALL = ofSeconds(6);
 
     @AutoClose
@@ -48,10 +51,27 @@ class ThrottledStartTest {
 
     @Test
     void stallOfASeedThatWasSlowToReachCausesNoSuspicion() {
-        cluster.latency(List.of("n1"), List.of("a"), THROTTLED);
-        GossipNode node = start("a");
-        assertThat(cluster.runUntil(() -> !node.currentMembers().isEmpty())).isGreaterThan(ofSeconds(5));
-        cluster.latency(List.of("n1"), List.of("a"), ofMillis(1)).advance(ofSeconds(2));
+        joinWithDelay("a", THROTTLED);
+
+        stall("n1");
+
+        assertThat(suspected).isEmpty();
+    }
+
+    @Test
+    void seedDoesNotSuspectANodeThatWasSlowToReachIt() {
+        recordSuspicionsOf(cluster.node("n1"));
+        joinWithDelay("a", THROTTLED);
+
+        stall("a");
+
+        assertThat(suspected).isEmpty();
+    }
+
+    @Test
+    void patienceGrowsWithTheTimeOfTheFirstConnection() {
+        joinWithDelay("a", MORE_THROTTLED);
+        cluster.advance(ofSeconds(8));
 
         stall("n1");
 
@@ -70,7 +90,7 @@ class ThrottledStartTest {
     @Test
     void laterStallIsSuspected() {
         startWithDelay(THROTTLED);
-        cluster.advance(ofSeconds(10));
+        cluster.advance(ofSeconds(13));
 
         stall("b");
 
@@ -148,12 +168,23 @@ class ThrottledStartTest {
         return time;
     }
 
+    private void joinWithDelay(String name, Duration oneWay) {
+        cluster.latency(List.of("n1"), List.of(name), oneWay);
+        GossipNode node = start(name);
+        assertThat(cluster.runUntil(() -> !node.currentMembers().isEmpty())).isGreaterThan(ofSeconds(5));
+        cluster.latency(List.of("n1"), List.of(name), ofMillis(1)).advance(ofSeconds(2));
+    }
+
     private GossipNode start(String name) {
         GossipNode node = cluster.add(name, spec -> spec.seeds(seedsOf(name)));
+        recordSuspicionsOf(node);
+        return node;
+    }
+
+    private void recordSuspicionsOf(GossipNode node) {
         node.members()
                 .ofType(MemberEvent.Suspected.class)
                 .subscribe(event -> suspected.add(event.member().id().name()));
-        return node;
     }
 
     private Seeds seedsOf(String name) {

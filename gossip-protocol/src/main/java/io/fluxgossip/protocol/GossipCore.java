@@ -455,9 +455,11 @@ public final class GossipCore {
      * @param peer the member state from the peer's hello
      * @param isOutgoing whether this node has opened the connection
      * @param largestEntry the size of the largest entry that the peer accepts, in bytes on the wire
+     * @param handshake the time that the connection has taken to open
      */
-    public List<Effect> linkUp(long now, MemberState peer, boolean isOutgoing, int largestEntry) {
+    public List<Effect> linkUp(long now, MemberState peer, boolean isOutgoing, int largestEntry, Duration handshake) {
         return end.process(now, () -> {
+            parts.links.onHandshakeEnded(peer.member(), handshake);
             boolean wasUnknown = parts.membership.onHello(peer);
             onLinkUp(peer.member(), isOutgoing, largestEntry);
             if (isOutgoing && wasUnknown) {
@@ -466,9 +468,9 @@ public final class GossipCore {
         });
     }
 
-    /** Reports a connection to a peer that accepts entries of any size. */
+    /** Reports a connection that has opened at once, to a peer that accepts entries of any size. */
     public List<Effect> linkUp(long now, MemberState peer, boolean isOutgoing) {
-        return linkUp(now, peer, isOutgoing, Integer.MAX_VALUE);
+        return linkUp(now, peer, isOutgoing, Integer.MAX_VALUE, Duration.ZERO);
     }
 
     /** Reports a connection when the members are set by {@link #setMembers}. */
@@ -480,11 +482,6 @@ public final class GossipCore {
         PeerLink link = parts.links.onOpened(peer, isOutgoing, largestEntry);
         parts.pushScheduler.onLinkReady(link);
         parts.rounds.onConnected(link);
-    }
-
-    /** Reports the time that the dial of a seed has taken, which shows whether new nodes are throttled. */
-    public List<Effect> seedReached(long now, NodeId seed, long tookMillis) {
-        return end.process(now, () -> parts.links.onSeedReached(seed, tookMillis));
     }
 
     /** Reports that a connection has closed. If messages may have been lost, a new one compares all topics. */

@@ -60,6 +60,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     private final Transport.Host host;
     private final Connection socket;
     private final boolean outbound;
+    private final long startNanos;
     private final PayloadCodec codec;
     private final WriteReadiness writeReadiness;
     private final FrameFilter frameFilter;
@@ -83,13 +84,15 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
      * Adds the handlers of the protocol to an open socket.
      *
      * @param outbound whether this node has opened the connection
+     * @param startNanos when the dial began, or the socket was accepted
      */
-    SocketLink(ConnectionContext context, TokenBucket rateLimit, Connection socket, boolean outbound) {
+    SocketLink(ConnectionContext context, TokenBucket rateLimit, Connection socket, boolean outbound, long startNanos) {
         RSocketSpec spec = context.spec();
         MemoryBudget memory = context.memory();
         this.host = context.host();
         this.socket = socket;
         this.outbound = outbound;
+        this.startNanos = startNanos;
         this.eventLoop = Schedulers.fromExecutor(socket.channel().eventLoop());
         this.writeReadiness = new WriteReadiness(socket, handshakeState::ready);
         this.frameFilter = new FrameFilter(spec, memory, this);
@@ -302,6 +305,11 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     @Override
     public boolean isOutbound() {
         return outbound;
+    }
+
+    @Override
+    public Duration age() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     @Override

@@ -142,7 +142,8 @@ public final class Connections {
 
     private List<Effect> linkUp(long now, Session session) {
         Hello hello = session.connection().peer();
-        return core.linkUp(now, hello.speaker(), session.connection().isOutbound(), hello.largestEntry());
+        Transport.Connection connection = session.connection();
+        return core.linkUp(now, hello.speaker(), connection.isOutbound(), hello.largestEntry(), connection.age());
     }
 
     /**

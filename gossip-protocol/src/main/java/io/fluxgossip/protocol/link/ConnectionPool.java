@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.link.PeerLink.Phase;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -185,7 +186,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         PeerLink link = create(peer);
         phases.enter(link, Phase.EXPECTED);
         if (isAboutToDial(peer)) {
-            link.beginFirstMeeting(context.nowMillis());
+            link.expectFirstDial(context.nowMillis());
         }
         expectedAlarm.armWithJitter(EXPECT_MILLIS);
         return link;
@@ -236,7 +237,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     private boolean isStillExpected(PeerLink link) {
-        OptionalLong since = link.firstMeetingMillis();
+        OptionalLong since = link.firstDialExpectedMillis();
         return since.isPresent()
                 && (context.nowMillis() - since.getAsLong() < EXPECT_NEW_NODE_MILLIS || mayBeThrottled(link.peer()));
     }
@@ -264,10 +265,14 @@ public final class ConnectionPool implements PeerSelection.Connections {
     private void dial(PeerLink link) {
         phases.enter(link, Phase.DIALLING);
         link.setOutgoing(true);
-        if (nodes.isPending(link.peer())) {
-            link.beginFirstMeeting(context.nowMillis());
-        }
         context.add(new Effect.Connect(link.peer(), nodes.addressOf(link.peer())));
+    }
+
+    /** Records the time that a connection has taken to open. Call this before the peer's hello makes it a member. */
+    public void onHandshakeEnded(NodeId peer, Duration took) {
+        if (!nodes.hasMet(peer)) {
+            newNodes.onMet(peer, took.toMillis());
+        }
     }
 
     /** Records that a connection is open. It may replace an earlier one to the same peer, whose link it then keeps. */
@@ -286,19 +291,12 @@ public final class ConnectionPool implements PeerSelection.Connections {
         }
         phases.enter(link, Phase.UP);
         revision++;
-        link.firstMeetingMillis().ifPresent(since -> newNodes.onMet(peer, context.nowMillis() - since));
-        link.endFirstMeeting();
         link.onOpened(context.nowMillis());
         context.defer(FollowUp.CONNECTIONS);
         if (isKept(link)) {
             initialSync.schedule(link);
         }
         return link;
-    }
-
-    /** Records the time that a dial has taken which this pool has not asked for. */
-    public void onSeedReached(NodeId seed, long tookMillis) {
-        newNodes.onMet(seed, tookMillis);
     }
 
     // Failures
@@ -336,7 +334,6 @@ public final class ConnectionPool implements PeerSelection.Connections {
             unreached.add(link);
             if (link.phase() != Phase.EXPECTED) {
                 phases.enter(link, Phase.RESTING);
-                link.endFirstMeeting();
             }
             reconnectAlarm.armWithJitter(RECONNECT_MILLIS);
         }

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.context.CoreContext;
  *
  * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials and probes
  * would add to that load. A first connection that opens only after a long time suggests this. A pause or lost packets
- * look the same, so the patience that follows is short.
+ * look the same, so the patience that follows is limited.
  */
 final class NewNodes {
 
@@ -18,8 +18,11 @@ final class NewNodes {
     /** Time from which a first connection is slow. With a round trip of 600 ms and a cluster key, one takes 3 s. */
     private static final long SLOW_MILLIS = 5_000;
 
-    /** Time after a slow first connection for which new nodes count as throttled. */
-    private static final long THROTTLED_MILLIS = 10_000;
+    /**
+     * Time after a slow first connection for which new nodes count as throttled, as a multiple of the time that it has
+     * taken. A node that has reached its seed goes on to dial all members, which takes longer still.
+     */
+    private static final int THROTTLED_HANDSHAKES = 2;
 
     private final CoreContext context;
     private long throttledUntilMillis = Long.MIN_VALUE;
@@ -35,7 +38,8 @@ final class NewNodes {
     /** Records the time that the first connection to a peer has taken to open. */
     void onMet(NodeId peer, long tookMillis) {
         if (tookMillis >= SLOW_MILLIS && (isNew(peer) || isNew(context.self()))) {
-            throttledUntilMillis = context.nowMillis() + THROTTLED_MILLIS;
+            long untilMillis = context.nowMillis() + THROTTLED_HANDSHAKES * tookMillis;
+            throttledUntilMillis = Math.max(throttledUntilMillis, untilMillis);
         }
     }
 

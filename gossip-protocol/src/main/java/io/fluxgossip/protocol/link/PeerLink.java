@@ -53,7 +53,7 @@ public final class PeerLink {
     private long renewedMillis;
     private long signOfLifeMillis;
     private long clockSentMillis;
-    private OptionalLong firstMeetingMillis = OptionalLong.empty();
+    private OptionalLong firstDialExpectedMillis = OptionalLong.empty();
 
     PeerLink(NodeId peer, long number, Function<PeerLink, Conversation> conversations) {
         this.peer = peer;
@@ -61,18 +61,14 @@ public final class PeerLink {
         this.conversation = conversations.apply(this);
     }
 
-    /** Records that one side is dialling the other, and that the two nodes have not met before. */
-    void beginFirstMeeting(long nowMillis) {
-        firstMeetingMillis = OptionalLong.of(nowMillis);
+    /** Records that the peer is a new node, which is about to dial this one for the first time. */
+    void expectFirstDial(long nowMillis) {
+        firstDialExpectedMillis = OptionalLong.of(nowMillis);
     }
 
-    void endFirstMeeting() {
-        firstMeetingMillis = OptionalLong.empty();
-    }
-
-    /** Returns when a first meeting began that is under way; empty if there is none. */
-    OptionalLong firstMeetingMillis() {
-        return firstMeetingMillis;
+    /** Returns when {@link #expectFirstDial} was called; empty if it was not. */
+    OptionalLong firstDialExpectedMillis() {
+        return firstDialExpectedMillis;
     }
 
     public NodeId peer() {

@@ -77,7 +77,12 @@ public final class KnownNodes {
 
     /** Whether a peer has reported a node, and no message of that node has arrived yet. */
     public boolean isPending(NodeId node) {
-        return pending.containsKey(node) && table.get(node) == null;
+        return pending.containsKey(node) && !hasMet(node);
+    }
+
+    /** Whether a message of a node has arrived, so that it is in the table. */
+    public boolean hasMet(NodeId node) {
+        return table.get(node) != null;
     }
 
     /** See {@link MemberState#FOLLOWS_WRITERS}. */
