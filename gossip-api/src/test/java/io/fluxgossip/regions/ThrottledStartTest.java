@@ -18,20 +18,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** New nodes whose first connections were slow get time to answer, and a real failure is still noticed. */
 class ThrottledStartTest {
 
     private static final List<String> NEW_NODES = List.of("a", "b", "c", "d");
 
-    /** The delay in each direction with which a first connection takes 6.4 s. */
-    private static final Duration THROTTLED = ofMillis(800);
+    /** The delay in each direction with which a first connection takes 7.2 s, and 5.4 s for the accepting node. */
+    private static final Duration THROTTLED = ofMillis(900);
 
     /** The delay with which a first connection takes 9.6 s, just within the limit of a dial. */
     private static final Duration MORE_THROTTLED = ofMillis(1_200);
 
     private static final Duration STALL = ofSeconds(6);
+
+    enum Cut {
+        SILENT,
+        NO_ROUTE,
+        /** The majority notices the cut at once, and the holder only by its probes. */
+        NO_ROUTE_TO_THE_HOLDER
+    }
 
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(1, TestSeeds.one());
@@ -90,7 +97,7 @@ class ThrottledStartTest {
     @Test
     void laterStallIsSuspected() {
         startWithDelay(THROTTLED);
-        cluster.advance(ofSeconds(13));
+        cluster.advance(ofSeconds(15));
 
         stall("b");
 
@@ -118,8 +125,8 @@ class ThrottledStartTest {
 
     /** Only the holder has had a slow first connection, so the majority declares it failed at the usual pace. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void holderThatIsCutOffStopsBeforeItsSuccessorStarts(boolean isSilent) {
+    @EnumSource
+    void holderThatIsCutOffStopsBeforeItsSuccessorStarts(Cut cut) {
         List.of("a", "b").forEach(this::start);
         Set<String> running = new HashSet<>();
         List<Set<String>> runningAtStarts = new ArrayList<>();
@@ -145,10 +152,10 @@ class ThrottledStartTest {
                 spec -> spec.seeds(Seeds.fixed(cluster.node(others.getFirst()).address())));
         assertThat(cluster.runUntil(() -> joiner.currentMembers().size() == 3)).isGreaterThan(ofSeconds(5));
 
-        if (isSilent) {
-            cluster.cutSilently(List.of(holder), others);
-        } else {
-            cluster.partition(holder);
+        switch (cut) {
+            case SILENT -> cluster.cutSilently(List.of(holder), others);
+            case NO_ROUTE -> cluster.partition(holder);
+            case NO_ROUTE_TO_THE_HOLDER -> others.forEach(other -> cluster.cut(other, holder));
         }
         cluster.runUntil(() -> runningAtStarts.size() == 2);
 

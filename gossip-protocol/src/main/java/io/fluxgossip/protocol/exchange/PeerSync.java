@@ -394,7 +394,7 @@ public final class PeerSync implements Conversation {
         timeoutMillis = Math.min(MAX_TIMEOUT_MILLIS, 2 * timeoutMillis);
         phase = Phase.IDLE;
         parts.sources().onExchangeEnded(this);
-        parts.links().renewIfSilent(peer(), sentMillis);
+        parts.links().onUnanswered(link, sentMillis);
         summary = Summary.NONE;
         waiting().dueTopics().onUnanswered();
         waiting().takeDigestOnlyTopics();

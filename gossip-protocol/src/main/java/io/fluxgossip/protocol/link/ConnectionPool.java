@@ -349,8 +349,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     /**
      * Dials a peer again whose connection has been silent since a request: a firewall may have forgotten it, or TCP may
-     * wait long for its next retransmission. The old connection stays in use until the new one is open. A peer that
-     * {@linkplain #mayBeThrottled may be throttled} is not dialled, since a handshake would add to its load.
+     * wait long for its next retransmission. The old connection stays in use until the new one is open.
      */
     public void renewIfSilent(NodeId peer, long sinceMillis) {
         PeerLink link = up(peer);
@@ -358,8 +357,20 @@ public final class ConnectionPool implements PeerSelection.Connections {
             return;
         }
         link.onUnanswered(sinceMillis);
-        if (!mayBeThrottled(peer) && link.tryRenew(context.nowMillis())) {
+        if (link.tryRenew(context.nowMillis())) {
             context.add(new Effect.Renew(peer, nodes.addressOf(peer)));
+        }
+    }
+
+    /**
+     * Records that an exchange has had no answer, and {@linkplain #renewIfSilent renews} the connection. A peer that
+     * {@linkplain #mayBeThrottled may be throttled} is not dialled, since a handshake would add to its load.
+     */
+    public void onUnanswered(PeerLink link, long sentMillis) {
+        if (mayBeThrottled(link.peer())) {
+            link.onUnanswered(sentMillis);
+        } else {
+            renewIfSilent(link.peer(), sentMillis);
         }
     }
 

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.context.CoreContext;
  *
  * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials and probes
  * would add to that load. A first connection that opens only after a long time suggests this. A pause or lost packets
- * look the same, so the patience that follows is limited.
+ * look the same, so the patience that follows ends by itself, and never applies to a node that is no longer new.
  */
 final class NewNodes {
 

@@ -55,10 +55,7 @@ final class ProbeDetector {
     /** The default of {@link #refusalTimeoutMillis}, as a multiple of {@link Detection#timeout}. */
     private static final int DEFAULT_REFUSAL_TIMEOUTS = 9;
 
-    /**
-     * Factor for the timeouts of an ordinary probe of a member that may be throttled. A node that is cut off must still
-     * suspect the members, and so stop its singletons, well before they declare it failed.
-     */
+    /** Factor for the timeouts of an ordinary probe of a member that may be throttled. */
     private static final int THROTTLED_FACTOR = 3;
 
     /** Number of attempts in a row during which other messages must arrive for an accusation to be public. */
@@ -86,6 +83,9 @@ final class ProbeDetector {
 
     /** How long an address must refuse connections before its process is considered ended. */
     private long refusalTimeoutMillis;
+
+    /** Whether members that may be throttled get longer timeouts. */
+    private boolean isPatient = true;
 
     private long lastTimerNumber;
     private long lastRequestMillis;
@@ -162,6 +162,10 @@ final class ProbeDetector {
         refusalTimeoutMillis = millis;
     }
 
+    void endPatience() {
+        isPatient = false;
+    }
+
     // Probes of this node
 
     /**
@@ -196,8 +200,8 @@ final class ProbeDetector {
         if (probe.refusedSinceMillis != null) {
             return millis;
         }
-        boolean isPatient = !probe.isFinal && !probe.isUndiallable && messenger.mayBeThrottled(peer);
-        return Math.max(health.scaled(millis), isPatient ? THROTTLED_FACTOR * millis : 0);
+        boolean waitsLonger = isPatient && !probe.isFinal && !probe.isUndiallable && messenger.mayBeThrottled(peer);
+        return Math.max(health.scaled(millis), waitsLonger ? THROTTLED_FACTOR * millis : 0);
     }
 
     /**
