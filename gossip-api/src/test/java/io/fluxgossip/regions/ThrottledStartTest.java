@@ -19,20 +19,22 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** New nodes whose first connections were slow get time to answer, and a real failure is still noticed. */
+/** New nodes whose first connections were slow are dialled less, and a real failure is noticed as soon as ever. */
 class ThrottledStartTest {
 
-    private static final List<String> NEW_NODES = List.of("a", "b", "c", "d");
+    private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
 
     /** The delay in each direction with which a first connection takes 7.2 s, and 5.4 s for the accepting node. */
     private static final Duration THROTTLED = ofMillis(900);
 
-    /** The delay with which a first connection takes 9.6 s, just within the limit of a dial. */
-    private static final Duration MORE_THROTTLED = ofMillis(1_200);
+    private static final Duration SLOW = ofSeconds(5);
 
-    private static final Duration STALL = ofSeconds(6);
+    /** A pause that outlasts the timeout of an exchange, but causes no suspicion. */
+    private static final Duration STALL = ofMillis(4_400);
 
+    /** How the holder of a singleton loses the other members. */
     enum Cut {
         SILENT,
         NO_ROUTE,
@@ -45,82 +47,53 @@ class ThrottledStartTest {
 
     private final List<String> suspected = new ArrayList<>();
 
-    @Test
-    void stallAfterSlowFirstConnectionsCausesNoSuspicionAndNoDial() {
-        assertThat(startWithDelay(THROTTLED)).isGreaterThan(ofSeconds(5));
-        long dials = dials();
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "a"})
+    void stallOfEitherSideAfterASlowFirstConnectionCausesNoDial(String stalled) {
+        assertThat(join("a", THROTTLED)).isGreaterThan(SLOW);
 
-        stall("b");
-
-        assertThat(suspected).isEmpty();
-        assertThat(dials()).isEqualTo(dials);
+        assertThat(dialsDuringStallOf(stalled)).isZero();
     }
 
     @Test
-    void stallOfASeedThatWasSlowToReachCausesNoSuspicion() {
-        joinWithDelay("a", THROTTLED);
+    void stallAfterAQuickFirstConnectionCausesADial() {
+        assertThat(join("a", ofMillis(100))).isLessThan(SLOW);
 
-        stall("n1");
-
-        assertThat(suspected).isEmpty();
+        assertThat(dialsDuringStallOf("a")).isPositive();
     }
 
     @Test
-    void seedDoesNotSuspectANodeThatWasSlowToReachIt() {
-        recordSuspicionsOf(cluster.node("n1"));
-        joinWithDelay("a", THROTTLED);
-
-        stall("a");
-
-        assertThat(suspected).isEmpty();
-    }
-
-    @Test
-    void patienceGrowsWithTheTimeOfTheFirstConnection() {
-        joinWithDelay("a", MORE_THROTTLED);
-        cluster.advance(ofSeconds(8));
-
-        stall("n1");
-
-        assertThat(suspected).isEmpty();
-    }
-
-    @Test
-    void stallAfterQuickFirstConnectionsIsSuspected() {
-        assertThat(startWithDelay(ofMillis(100))).isLessThan(ofSeconds(5));
-
-        stall("b");
-
-        assertThat(suspected).containsOnly("b");
-    }
-
-    @Test
-    void laterStallIsSuspected() {
-        startWithDelay(THROTTLED);
+    void laterStallCausesADial() {
+        assertThat(join("a", THROTTLED)).isGreaterThan(SLOW);
         cluster.advance(ofSeconds(15));
 
-        stall("b");
-
-        assertThat(suspected).containsOnly("b");
+        assertThat(dialsDuringStallOf("a")).isPositive();
     }
 
     @Test
-    void stallOfAnOldMemberIsSuspected() {
-        cluster.advance(Duration.ofMinutes(2));
-        startWithDelay(THROTTLED);
+    void nodeThatWasSlowToReachItsSeedMeetsOneMemberAtATimeAndTheYoungestFirst() {
+        MEMBERS.forEach(name -> join(name, ofMillis(1)));
+        cluster.advance(ofSeconds(2));
+        cluster.latency(MEMBERS, List.of("x"), ofMillis(100));
+        assertThat(join("x", THROTTLED)).isGreaterThan(SLOW);
+        List<Duration> times = new ArrayList<>();
 
-        stall("n1");
+        for (String member : MEMBERS.reversed()) {
+            long dials = cluster.counts("x").dials();
+            times.add(cluster.runUntil(() -> cluster.counts("x").dials() > dials));
+            assertThat(cluster.node(member).currentMembers()).hasSize(5);
+        }
 
-        assertThat(suspected).containsOnly("n1");
+        assertThat(times).allSatisfy(time -> assertThat(time).isGreaterThan(ofMillis(700)));
     }
 
     @Test
-    void endedProcessIsSuspectedAtOnce() {
-        startWithDelay(THROTTLED);
+    void silentMemberIsSuspectedAsSoonAsWithoutSlowConnections() {
+        assertThat(join("b", THROTTLED)).isGreaterThan(SLOW);
 
-        cluster.hooks().endProcess("b");
+        cluster.pause("n1", ofSeconds(20));
 
-        assertThat(cluster.runUntil(() -> suspected.contains("b"))).isLessThan(ofSeconds(3));
+        assertThat(cluster.runUntil(() -> suspected.contains("n1"))).isLessThan(ofSeconds(8));
     }
 
     /** Only the holder has had a slow first connection, so the majority declares it failed at the usual pace. */
@@ -162,56 +135,36 @@ class ThrottledStartTest {
         assertThat(runningAtStarts.getLast()).hasSize(1).doesNotContain(holder);
     }
 
-    /** Returns the time until all have met. From then on the delay is short. */
-    private Duration startWithDelay(Duration oneWay) {
-        setDelay(oneWay);
-        for (String name : NEW_NODES) {
-            start(name);
-            cluster.advance(ofMillis(10));
-        }
-        Duration time = cluster.runUntil(
-                () -> cluster.nodes().stream().map(GossipNode::currentMembers).allMatch(others -> others.size() == 4));
-        setDelay(ofMillis(1));
+    /** Returns the time until a new node has met its seed. From then on the delay is short. */
+    private Duration join(String name, Duration oneWay) {
+        cluster.latency(List.of("n1"), List.of(name), oneWay);
+        GossipNode node = start(name);
+        Duration time = cluster.runUntil(() -> !node.currentMembers().isEmpty());
+        cluster.latency(List.of("n1"), List.of(name), ofMillis(1));
         return time;
     }
 
-    private void joinWithDelay(String name, Duration oneWay) {
-        cluster.latency(List.of("n1"), List.of(name), oneWay);
-        GossipNode node = start(name);
-        assertThat(cluster.runUntil(() -> !node.currentMembers().isEmpty())).isGreaterThan(ofSeconds(5));
-        cluster.latency(List.of("n1"), List.of(name), ofMillis(1)).advance(ofSeconds(2));
-    }
-
     private GossipNode start(String name) {
-        GossipNode node = cluster.add(name, spec -> spec.seeds(seedsOf(name)));
-        recordSuspicionsOf(node);
-        return node;
-    }
-
-    private void recordSuspicionsOf(GossipNode node) {
+        GossipNode node = cluster.add(
+                name, spec -> spec.seeds(Seeds.fixed(cluster.node("n1").address())));
         node.members()
                 .ofType(MemberEvent.Suspected.class)
                 .subscribe(event -> suspected.add(event.member().id().name()));
+        return node;
     }
 
-    private Seeds seedsOf(String name) {
-        return Seeds.fixed(cluster.node(name.compareTo("c") < 0 ? "n1" : "a").address());
-    }
-
-    /** Delays all pairs except those of a node and its seed, so that each node has a slow first connection. */
-    private void setDelay(Duration oneWay) {
-        cluster.latency(List.of("n1", "b"), List.of("c", "d"), oneWay);
-        cluster.latency(List.of("a"), List.of("b"), oneWay);
-    }
-
-    private void stall(String name) {
+    private long dialsDuringStallOf(String name) {
+        cluster.advance(ofSeconds(3));
+        long before = dials();
         cluster.pause(name, STALL);
         cluster.advance(STALL.plusSeconds(2));
+        assertThat(suspected).isEmpty();
+        return dials() - before;
     }
 
     private long dials() {
-        return NEW_NODES.stream()
-                .mapToLong(name -> cluster.counts(name).dials())
+        return cluster.nodes().stream()
+                .mapToLong(node -> cluster.counts(node.id().name()).dials())
                 .sum();
     }
 }

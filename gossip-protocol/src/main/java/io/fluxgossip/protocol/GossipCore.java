@@ -408,11 +408,6 @@ public final class GossipCore {
         parts.membership.setRefusalTimeout(time);
     }
 
-    /** From now on, suspects a silent member after the usual time even if it may be throttled. */
-    public void suspectWithoutPatience() {
-        parts.membership.suspectWithoutPatience();
-    }
-
     /** Creates an exchange without topics, by which a peer receives the member state of this node at once. */
     public Message.Exchange memberExchange(long now, NodeId peer) {
         context.begin(now);

@@ -68,9 +68,6 @@ public final class Candidates {
         /** Completes when this node holds what some members hold now of the selected topics, or these are not alive. */
         Mono<Void> catchUp(Predicate<String> topics, Set<NodeId> members);
 
-        /** Ends the node's patience with throttled members, so that it suspects silent ones after the usual time. */
-        void suspectWithoutPatience();
-
         /** Is called when this node first becomes a candidate under a name. */
         void onNewWork(String name);
 
@@ -125,10 +122,6 @@ public final class Candidates {
                     this, settings, topics.acquire(settings.name()), id, hashOfKey, work, Context.of(context));
             if (names.add(settings.name())) {
                 host.onNewWork(settings.name());
-            }
-            if (settings.atLeast() > 1) {
-                // A candidate that is cut off must suspect the others before they take over; see isTrusted.
-                host.suspectWithoutPatience();
             }
             running.add(candidate);
             Flux<Rows<K, V>> rowsWhenReady = host.whenReady(Candidates::isOfApplication)

@@ -58,7 +58,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     /**
      * Time that this node waits for a new one: as long as a dial may take. On a throttled or distant node it does take
      * that long, and a second dial from this side would double the work. The wait goes on while the new node
-     * {@linkplain #mayBeThrottled may be throttled}.
+     * {@linkplain NewNodes#mayBeThrottled may be throttled}.
      */
     private static final long EXPECT_NEW_NODE_MILLIS = 10_000;
 
@@ -239,12 +239,8 @@ public final class ConnectionPool implements PeerSelection.Connections {
     private boolean isStillExpected(PeerLink link) {
         OptionalLong since = link.firstDialExpectedMillis();
         return since.isPresent()
-                && (context.nowMillis() - since.getAsLong() < EXPECT_NEW_NODE_MILLIS || mayBeThrottled(link.peer()));
-    }
-
-    /** See {@link NewNodes#mayBeThrottled}. */
-    public boolean mayBeThrottled(NodeId peer) {
-        return newNodes.mayBeThrottled(peer);
+                && (context.nowMillis() - since.getAsLong() < EXPECT_NEW_NODE_MILLIS
+                        || newNodes.mayBeThrottled(link.peer()));
     }
 
     private PeerLink create(NodeId peer) {
@@ -364,10 +360,10 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     /**
      * Records that an exchange has had no answer, and {@linkplain #renewIfSilent renews} the connection. A peer that
-     * {@linkplain #mayBeThrottled may be throttled} is not dialled, since a handshake would add to its load.
+     * {@linkplain NewNodes#mayBeThrottled may be throttled} is not dialled, since a handshake would add to its load.
      */
     public void onUnanswered(PeerLink link, long sentMillis) {
-        if (mayBeThrottled(link.peer())) {
+        if (newNodes.mayBeThrottled(link.peer())) {
             link.onUnanswered(sentMillis);
         } else {
             renewIfSilent(link.peer(), sentMillis);
@@ -543,10 +539,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
     public void settle() {
         initialSync.armIfNeeded(kept.isEmpty());
         Set<PeerLink> waiting = phases.in(Phase.WAITING);
-        while (!waiting.isEmpty() && (hasRoom() || closeLeastRecentlyUsed())) {
-            PeerLink next = waiting.iterator().next();
+        PeerLink next = nextToDial();
+        while (next != null && (hasRoom() || closeLeastRecentlyUsed())) {
             temporary.add(next);
             dial(next);
+            next = nextToDial();
         }
         if (!waiting.isEmpty()) {
             context.defer(FollowUp.CONNECTIONS);
@@ -554,6 +551,25 @@ public final class ConnectionPool implements PeerSelection.Connections {
         if (!temporary.isEmpty()) {
             idleAlarm.arm(context.config().idleAfter().toMillis());
         }
+    }
+
+    /**
+     * Returns the link that has waited longest and may be dialled; null if there is none. Nodes that may be throttled
+     * are met one at a time, since many handshakes at once would keep both sides from answering probes. The youngest
+     * comes first, so that nodes that have started together each dial a different one.
+     */
+    private @Nullable PeerLink nextToDial() {
+        PeerLink youngest = null;
+        for (PeerLink link : phases.in(Phase.WAITING)) {
+            NodeId peer = link.peer();
+            if (!newNodes.mayBeThrottled(peer) || !nodes.isPending(peer)) {
+                return link;
+            }
+            if (youngest == null || peer.generation() > youngest.peer().generation()) {
+                youngest = link;
+            }
+        }
+        return phases.in(Phase.DIALLING).isEmpty() ? youngest : null;
     }
 
     /** Closes a temporary connection on which nothing is pending; returns false if there is none. */

@@ -6,9 +6,10 @@ import io.fluxgossip.protocol.context.CoreContext;
 /**
  * Knows which nodes have just started, and whether they are short of CPU time.
  *
- * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials and probes
- * would add to that load. A first connection that opens only after a long time suggests this. A pause or lost packets
- * look the same, so the patience that follows ends by itself, and never applies to a node that is no longer new.
+ * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials would add
+ * to that load. A first connection that opens only after a long time suggests this. A pause or lost packets look the
+ * same, so this only postpones dials, and for a limited time. Probes keep their timeouts: singletons with a majority
+ * and checks of staleness rely on them.
  */
 final class NewNodes {
 
@@ -43,7 +44,7 @@ final class NewNodes {
         }
     }
 
-    /** Returns whether a peer is new, and a slow first connection has just opened, so that its silence says little. */
+    /** Returns whether a peer is new, and a slow first connection has just opened. */
     boolean mayBeThrottled(NodeId peer) {
         return context.nowMillis() < throttledUntilMillis && isNew(peer);
     }

@@ -52,11 +52,6 @@ public final class Outbox implements MemberMessenger {
     }
 
     @Override
-    public boolean mayBeThrottled(NodeId peer) {
-        return links.mayBeThrottled(peer);
-    }
-
-    @Override
     public void send(NodeId peer, Message.Notice notice) {
         PeerLink link = links.to(peer);
         link.pushes().addUrgent(notice);

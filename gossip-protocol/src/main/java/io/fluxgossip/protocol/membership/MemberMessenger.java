@@ -25,9 +25,6 @@ public interface MemberMessenger {
     /** Tries to replace the connection to a peer, if nothing has arrived on it since that time. */
     void renewIfSilent(NodeId peer, long sinceMillis);
 
-    /** Returns whether a peer has just started, and slow connections show that it may be short of CPU time. */
-    boolean mayBeThrottled(NodeId peer);
-
     /** Sends a message to a peer ahead of all pushes. */
     void send(NodeId peer, Message.Notice notice);
 

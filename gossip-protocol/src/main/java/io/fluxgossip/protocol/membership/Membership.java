@@ -241,11 +241,6 @@ public final class Membership {
         probes.setRefusalTimeout(time.toMillis());
     }
 
-    /** From now on, suspects a silent member after the usual time even if it may be throttled. */
-    public void suspectWithoutPatience() {
-        probes.endPatience();
-    }
-
     /** Whether a member suspects this node, whose messages do not reach it. Safe from any thread. */
     public boolean isDoubtedBy(NodeId member, long nowMillis) {
         return health.isDoubtedBy(member, nowMillis);

@@ -55,9 +55,6 @@ final class ProbeDetector {
     /** The default of {@link #refusalTimeoutMillis}, as a multiple of {@link Detection#timeout}. */
     private static final int DEFAULT_REFUSAL_TIMEOUTS = 9;
 
-    /** Factor for the timeouts of an ordinary probe of a member that may be throttled. */
-    private static final int THROTTLED_FACTOR = 3;
-
     /** Number of attempts in a row during which other messages must arrive for an accusation to be public. */
     private static final int RECEIVING_TRIES = 2;
 
@@ -83,9 +80,6 @@ final class ProbeDetector {
 
     /** How long an address must refuse connections before its process is considered ended. */
     private long refusalTimeoutMillis;
-
-    /** Whether members that may be throttled get longer timeouts. */
-    private boolean isPatient = true;
 
     private long lastTimerNumber;
     private long lastRequestMillis;
@@ -162,10 +156,6 @@ final class ProbeDetector {
         refusalTimeoutMillis = millis;
     }
 
-    void endPatience() {
-        isPatient = false;
-    }
-
     // Probes of this node
 
     /**
@@ -192,16 +182,10 @@ final class ProbeDetector {
     private void armTimeout(NodeId peer, Probe probe) {
         probe.timerNumber = ++lastTimerNumber;
         probe.attemptStartMillis = context.nowMillis();
-        context.arm(Timer.of(Timer.Kind.PROBE_TIMEOUT, peer, probe.timerNumber), timeoutMillisOf(peer, probe));
-    }
-
-    private long timeoutMillisOf(NodeId peer, Probe probe) {
         long millis = detection.timeout().toMillis();
-        if (probe.refusedSinceMillis != null) {
-            return millis;
-        }
-        boolean waitsLonger = isPatient && !probe.isFinal && !probe.isUndiallable && messenger.mayBeThrottled(peer);
-        return Math.max(health.scaled(millis), waitsLonger ? THROTTLED_FACTOR * millis : 0);
+        context.arm(
+                Timer.of(Timer.Kind.PROBE_TIMEOUT, peer, probe.timerNumber),
+                probe.refusedSinceMillis == null ? health.scaled(millis) : millis);
     }
 
     /**

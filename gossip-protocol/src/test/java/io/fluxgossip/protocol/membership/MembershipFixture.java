@@ -217,9 +217,4 @@ final class MembershipFixture implements MemberMessenger {
     public void renewIfSilent(NodeId peer, long sinceMillis) {
         renewed.add(peer.name());
     }
-
-    @Override
-    public boolean mayBeThrottled(NodeId peer) {
-        return false;
-    }
 }
