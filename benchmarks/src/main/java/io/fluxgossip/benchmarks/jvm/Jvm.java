@@ -26,8 +26,9 @@ public record Jvm(Class<?> main, String heap, String classPath) {
     /** Whether the system allows {@link #run} to use a network namespace. */
     public static final boolean ISOLATES_NETWORK = canIsolateNetwork();
 
-    /** The access to the JDK that Hazelcast recommends. */
+    /** The access to the JDK that Pekko needs, and that Hazelcast recommends. */
     private static final List<String> OPTIONS = List.of(
+            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "--add-opens=java.base/java.lang=ALL-UNNAMED",
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
