@@ -296,14 +296,13 @@ public final class Main {
     }
 
     @Command(
-            description = "Measure allocations and heap of views with 10,000 and 1,000,000 keys, and compare a filter"
-                    + " with Hazelcast's continuous query cache. Takes three minutes and needs -Xmx4g.")
+            description = "Measure CPU time, allocations and heap of views with 1,000 and 1,000,000 keys, and compare a"
+                    + " filter with Hazelcast's continuous query cache. Takes ten minutes and needs -Xmx4g.")
     void views(@Mixin Output out) throws IOException {
         Consumer<String> progress = out.start();
         List<ViewCosts.Row> costs = new ArrayList<>();
         for (ViewCosts.Pipeline pipeline : ViewCosts.Pipeline.values()) {
             progress.accept("views: " + pipeline);
-
             for (ViewCosts.Encoding encoding : ViewCosts.Encoding.values()) {
                 costs.add(ViewCosts.measure(pipeline, encoding, 1_000, 1));
                 costs.add(ViewCosts.measure(pipeline, encoding, 1_000_000, 1));
