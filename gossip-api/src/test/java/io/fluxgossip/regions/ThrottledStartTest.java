@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,8 @@ class ThrottledStartTest {
     private static final Duration THROTTLED = ofMillis(900);
 
     private static final Duration SLOW = ofSeconds(5);
+
+    private static final Duration DIAL_TIMEOUT = ofSeconds(10);
 
     /** A pause that outlasts the timeout of an exchange, but causes no suspicion. */
     private static final Duration STALL = ofMillis(4_400);
@@ -85,6 +88,53 @@ class ThrottledStartTest {
         }
 
         assertThat(times).allSatisfy(time -> assertThat(time).isGreaterThan(ofMillis(700)));
+    }
+
+    @Test
+    void nodeThatWasSlowToReachItsSeedDialsOldMembersAtOnce() {
+        MEMBERS.forEach(name -> join(name, ofMillis(1)));
+        cluster.advance(Duration.ofMinutes(2));
+        cluster.latency(MEMBERS, List.of("x"), ofMillis(100));
+        assertThat(join("x", THROTTLED)).isGreaterThan(SLOW);
+        long dials = cluster.counts("x").dials();
+
+        cluster.runUntil(() -> cluster.node("x").currentMembers().size() > 1);
+
+        assertThat(cluster.counts("x").dials()).isEqualTo(dials + MEMBERS.size());
+    }
+
+    @Test
+    void furtherSlowConnectionsDoNotProlongTheTimeOfSingleDials() {
+        List<String> members = IntStream.range(0, 12).mapToObj(i -> "m" + i).toList();
+        members.forEach(name -> join(name, ofMillis(1)));
+        cluster.advance(ofSeconds(2));
+        cluster.latency(members, List.of("x"), THROTTLED);
+        Duration handshake = join("x", THROTTLED);
+        assertThat(handshake).isGreaterThan(SLOW);
+
+        Duration time =
+                cluster.runUntil(() -> cluster.node("x").currentMembers().size() > members.size());
+
+        // Twice the handshake for single dials, and once for all others together.
+        assertThat(time)
+                .isBetween(handshake.multipliedBy(2), handshake.multipliedBy(3).plusSeconds(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberWaitsLongerForTheDialOfANewNodeAfterASlowFirstConnection(boolean wasSlow) {
+        join("a", ofMillis(1));
+        cluster.advance(ofSeconds(2));
+        assertThat(join("b", wasSlow ? ofMillis(1_200) : ofMillis(1)).compareTo(SLOW) > 0)
+                .isEqualTo(wasSlow);
+        cluster.advance(ofMillis(500));
+
+        cluster.add("x", spec -> spec.seeds(Seeds.fixed(cluster.node("a").address())));
+        cluster.cutSilently("x", "n1");
+        Duration time = cluster.runUntil(() -> cluster.counts("n1").failedDials() > 0);
+
+        Duration waited = time.minus(DIAL_TIMEOUT);
+        assertThat(waited).isCloseTo(ofSeconds(wasSlow ? 14 : 10), ofSeconds(1));
     }
 
     @Test

@@ -36,11 +36,14 @@ final class NewNodes {
         return context.wallMillis() - node.generation() < NEW_MILLIS;
     }
 
-    /** Records the time that the first connection to a peer has taken to open. */
+    /**
+     * Records the time that the first connection to a peer has taken to open. A handshake that overlaps the time in
+     * which dials are postponed does not prolong it: on a slow network each dial would then postpone the next.
+     */
     void onMet(NodeId peer, long tookMillis) {
-        if (tookMillis >= SLOW_MILLIS && (isNew(peer) || isNew(context.self()))) {
-            long untilMillis = context.nowMillis() + THROTTLED_HANDSHAKES * tookMillis;
-            throttledUntilMillis = Math.max(throttledUntilMillis, untilMillis);
+        boolean overlaps = context.nowMillis() - tookMillis < throttledUntilMillis;
+        if (tookMillis >= SLOW_MILLIS && !overlaps && (isNew(peer) || isNew(context.self()))) {
+            throttledUntilMillis = context.nowMillis() + THROTTLED_HANDSHAKES * tookMillis;
         }
     }
 
