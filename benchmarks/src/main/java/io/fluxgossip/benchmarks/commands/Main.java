@@ -278,7 +278,7 @@ public final class Main {
 
     @Command(
             description = "Measure writes of 1, 10 and 1,000 keys and of large values until all readers have them: in a"
-                    + " plain topic, an ordered one, with a cluster key, and with Redis if it is installed. Takes five"
+                    + " plain topic, an ordered one, with a cluster key, and with Redis if it is installed. Takes ten"
                     + " minutes.")
     void steps(@Mixin Output out) throws IOException {
         List<String> libraries = installed(List.of("flux", "flux ordered", "flux key", "redis"));

@@ -42,7 +42,7 @@ public final class StepTrial {
     private static final Duration LOAD_TIME = Duration.ofSeconds(1);
 
     /** Number of times that all loads run before the measured time, so that the JIT compilers have seen them all. */
-    private static final int WARM_UPS = 3;
+    private static final int WARM_UPS = 10;
 
     private static final int READERS = 2;
     private static final Duration LIMIT = Duration.ofMinutes(1);
