@@ -4,9 +4,13 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
+import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -14,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** New nodes whose first connections were slow are dialled less, and a real failure is noticed as soon as ever. */
 class ThrottledStartTest {
 
+    private static final TopicSpec<String, String> PRESENCE = TopicSpec.of("presence", Codec.utf8(), Codec.utf8());
     private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
 
     /** The delay in each direction with which a first connection takes 7.2 s, and 5.4 s for the accepting node. */
@@ -73,27 +77,29 @@ class ThrottledStartTest {
         assertThat(dialsDuringStallOf("a")).isPositive();
     }
 
+    /** Readiness and handovers wait only a limited time for unmet members, so no dial may wait for another one. */
     @Test
-    void nodeThatWasSlowToReachItsSeedMeetsOneMemberAtATimeAndTheYoungestFirst() {
+    void nodeThatWasSlowToReachItsSeedIsReadyWithTheOwnedValuesOfAllMembersThatAnswer() {
         MEMBERS.forEach(name -> join(name, ofMillis(1)));
-        cluster.advance(ofSeconds(2));
-        cluster.latency(MEMBERS, List.of("x"), ofMillis(100));
-        assertThat(join("x", THROTTLED)).isGreaterThan(SLOW);
-        List<Duration> times = new ArrayList<>();
-
-        for (String member : MEMBERS.reversed()) {
-            long dials = cluster.counts("x").dials();
-            times.add(cluster.runUntil(() -> cluster.counts("x").dials() > dials));
-            assertThat(cluster.node(member).currentMembers()).hasSize(5);
+        for (String name : MEMBERS) {
+            cluster.await(cluster.node(name).topic(PRESENCE).put(name, "here", Put.owned()));
         }
+        cluster.advance(ofSeconds(2));
+        cluster.latency(List.of("n1"), List.of("x"), THROTTLED);
+        Topic<String, String> presence = start("x").topic(PRESENCE);
+        cluster.cutSilently(List.of("x"), List.of("d"));
+        assertThat(cluster.runUntil(() -> !cluster.node("x").currentMembers().isEmpty()))
+                .isGreaterThan(SLOW);
 
-        assertThat(times).allSatisfy(time -> assertThat(time).isGreaterThan(ofMillis(700)));
+        cluster.await(presence.ready());
+
+        assertThat(presence.snapshot()).containsKeys("a", "b", "c");
     }
 
     @Test
-    void nodeThatWasSlowToReachItsSeedDialsOldMembersAtOnce() {
+    void nodeThatWasSlowToReachItsSeedDialsAllMembersAtOnce() {
         MEMBERS.forEach(name -> join(name, ofMillis(1)));
-        cluster.advance(Duration.ofMinutes(2));
+        cluster.advance(ofSeconds(2));
         cluster.latency(MEMBERS, List.of("x"), ofMillis(100));
         assertThat(join("x", THROTTLED)).isGreaterThan(SLOW);
         long dials = cluster.counts("x").dials();
@@ -101,23 +107,6 @@ class ThrottledStartTest {
         cluster.runUntil(() -> cluster.node("x").currentMembers().size() > 1);
 
         assertThat(cluster.counts("x").dials()).isEqualTo(dials + MEMBERS.size());
-    }
-
-    @Test
-    void furtherSlowConnectionsDoNotProlongTheTimeOfSingleDials() {
-        List<String> members = IntStream.range(0, 12).mapToObj(i -> "m" + i).toList();
-        members.forEach(name -> join(name, ofMillis(1)));
-        cluster.advance(ofSeconds(2));
-        cluster.latency(members, List.of("x"), THROTTLED);
-        Duration handshake = join("x", THROTTLED);
-        assertThat(handshake).isGreaterThan(SLOW);
-
-        Duration time =
-                cluster.runUntil(() -> cluster.node("x").currentMembers().size() > members.size());
-
-        // Twice the handshake for single dials, and once for all others together.
-        assertThat(time)
-                .isBetween(handshake.multipliedBy(2), handshake.multipliedBy(3).plusSeconds(2));
     }
 
     @ParameterizedTest

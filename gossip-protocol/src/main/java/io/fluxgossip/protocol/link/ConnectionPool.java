@@ -539,11 +539,10 @@ public final class ConnectionPool implements PeerSelection.Connections {
     public void settle() {
         initialSync.armIfNeeded(kept.isEmpty());
         Set<PeerLink> waiting = phases.in(Phase.WAITING);
-        PeerLink next = nextToDial();
-        while (next != null && (hasRoom() || closeLeastRecentlyUsed())) {
+        while (!waiting.isEmpty() && (hasRoom() || closeLeastRecentlyUsed())) {
+            PeerLink next = waiting.iterator().next();
             temporary.add(next);
             dial(next);
-            next = nextToDial();
         }
         if (!waiting.isEmpty()) {
             context.defer(FollowUp.CONNECTIONS);
@@ -551,25 +550,6 @@ public final class ConnectionPool implements PeerSelection.Connections {
         if (!temporary.isEmpty()) {
             idleAlarm.arm(context.config().idleAfter().toMillis());
         }
-    }
-
-    /**
-     * Returns the link that has waited longest and may be dialled; null if there is none. Nodes that may be throttled
-     * are met one at a time, since many handshakes at once would keep both sides from answering probes. The youngest
-     * comes first, so that nodes that have started together each dial a different one.
-     */
-    private @Nullable PeerLink nextToDial() {
-        PeerLink youngest = null;
-        for (PeerLink link : phases.in(Phase.WAITING)) {
-            NodeId peer = link.peer();
-            if (!newNodes.mayBeThrottled(peer) || !nodes.isPending(peer)) {
-                return link;
-            }
-            if (youngest == null || peer.generation() > youngest.peer().generation()) {
-                youngest = link;
-            }
-        }
-        return phases.in(Phase.DIALLING).isEmpty() ? youngest : null;
     }
 
     /** Closes a temporary connection on which nothing is pending; returns false if there is none. */

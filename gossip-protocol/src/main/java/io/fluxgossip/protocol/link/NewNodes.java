@@ -8,8 +8,8 @@ import io.fluxgossip.protocol.context.CoreContext;
  *
  * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials would add
  * to that load. A first connection that opens only after a long time suggests this. A pause or lost packets look the
- * same, so this only postpones dials, and for a limited time. Probes keep their timeouts: singletons with a majority
- * and checks of staleness rely on them.
+ * same, so this only avoids second dials between two nodes, and for a limited time. A new node still dials all members
+ * at once, and probes keep their timeouts: readiness, handovers and singletons with a majority rely on both.
  */
 final class NewNodes {
 
@@ -37,8 +37,8 @@ final class NewNodes {
     }
 
     /**
-     * Records the time that the first connection to a peer has taken to open. A handshake that overlaps the time in
-     * which dials are postponed does not prolong it: on a slow network each dial would then postpone the next.
+     * Records the time that the first connection to a peer has taken to open. A handshake that overlaps the time for
+     * which new nodes count as throttled does not prolong it.
      */
     void onMet(NodeId peer, long tookMillis) {
         boolean overlaps = context.nowMillis() - tookMillis < throttledUntilMillis;
@@ -47,7 +47,7 @@ final class NewNodes {
         }
     }
 
-    /** Returns whether a peer is new, and a slow first connection has just opened. */
+    /** Returns whether a peer is new, within {@link #THROTTLED_HANDSHAKES} of a slow first connection to any peer. */
     boolean mayBeThrottled(NodeId peer) {
         return context.nowMillis() < throttledUntilMillis && isNew(peer);
     }
