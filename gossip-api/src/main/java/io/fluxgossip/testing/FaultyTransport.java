@@ -70,6 +70,11 @@ final class FaultyTransport implements Transport {
         }
 
         @Override
+        public void afterReading(Runnable task) {
+            real.afterReading(task);
+        }
+
+        @Override
         public Mono<Void> close() {
             return real.close();
         }

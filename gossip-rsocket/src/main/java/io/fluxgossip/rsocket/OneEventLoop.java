@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,20 @@ final class OneEventLoop implements LoopResources {
             current = LoopResources.create("gossip-io", DEFAULT_IO_WORKER_COUNT, /* daemon= */ true);
         }
         return current;
+    }
+
+    /**
+     * Runs a task after the loop has next polled its sockets, unless the loop has ended. A task from another thread can
+     * still run in the current turn, but one that the loop schedules itself cannot.
+     */
+    void runInNextTurn(Runnable task) {
+        try {
+            loop.execute(() -> {
+                var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+            });
+        } catch (RejectedExecutionException _) {
+            // The last node of the group has closed.
+        }
     }
 
     /** Ends this use. The threads of an unused group finish their tasks first. */
