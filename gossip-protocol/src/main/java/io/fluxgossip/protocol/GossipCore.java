@@ -157,6 +157,16 @@ public final class GossipCore {
         return parts.membership.isDoubtedBy(member, now);
     }
 
+    /**
+     * Returns whether a timer that is being armed should fire only after the transport has read its sockets again. That
+     * holds for probes during a throttled start, when answers wait for this node's own thread for seconds. At other
+     * times a busy node must suspect promptly, so that it stops its singletons before a majority takes them over.
+     */
+    public boolean firesAfterReading(Timer timer) {
+        return timer.kind() == Timer.Kind.PROBE_TIMEOUT
+                && parts.links.mayBeThrottled(Objects.requireNonNull(timer.peer()));
+    }
+
     /** Returns whether this node has no member, and has found out that no other cluster exists. */
     public boolean isFirst() {
         return parts.membership.quorumMembers().discovery().isFirst();

@@ -32,11 +32,16 @@ final class StallingProxy implements AutoCloseable {
 
     /** Creates a load balancer, which asks for the target of each connection. */
     StallingProxy(Supplier<Address> targets) {
+        this(targets, Duration.ZERO);
+    }
+
+    /** @param delay the time for which each new connection waits before it is passed on */
+    StallingProxy(Supplier<Address> targets, Duration delay) {
         server = TcpServer.create()
                 .host("127.0.0.1")
                 .port(0)
                 .childOption(ChannelOption.SO_RCVBUF, BUFFER_BYTES)
-                .doOnConnection(inbound -> pair(inbound, targets.get()))
+                .doOnConnection(inbound -> pair(inbound, targets.get(), delay))
                 .bindNow(LIMIT);
     }
 
@@ -44,13 +49,14 @@ final class StallingProxy implements AutoCloseable {
         return new Address("127.0.0.1", ((InetSocketAddress) server.address()).getPort());
     }
 
-    private void pair(Connection inbound, Address target) {
+    private void pair(Connection inbound, Address target, Duration delay) {
         inbound.channel().config().setAutoRead(false);
         TcpClient.newConnection()
                 .host(target.host())
                 .port(target.port())
                 .option(ChannelOption.SO_RCVBUF, BUFFER_BYTES)
                 .connect()
+                .transform(connect -> delay.isZero() ? connect : connect.delaySubscription(delay))
                 .subscribe(
                         outbound -> {
                             forward(inbound, outbound);

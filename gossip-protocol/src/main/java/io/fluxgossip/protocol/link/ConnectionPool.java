@@ -271,6 +271,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
         }
     }
 
+    /** See {@link NewNodes#mayBeThrottled}. */
+    public boolean mayBeThrottled(NodeId peer) {
+        return newNodes.mayBeThrottled(peer);
+    }
+
     /** Records that a connection is open. It may replace an earlier one to the same peer, whose link it then keeps. */
     public PeerLink onOpened(NodeId peer, boolean isOutgoing, int largestEntry) {
         PeerLink known = links.get(peer);

@@ -6,10 +6,11 @@ import io.fluxgossip.protocol.context.CoreContext;
 /**
  * Knows which nodes have just started, and whether they are short of CPU time.
  *
- * <p>A process is throttled most while it loads its code, and then answers late for seconds. Further dials would add
- * to that load. A first connection that opens only after a long time suggests this. A pause or lost packets look the
- * same, so this only avoids second dials between two nodes, and for a limited time. A new node still dials all members
- * at once, and probes keep their timeouts: readiness, handovers and singletons with a majority rely on both.
+ * <p>A process is throttled most while it loads its code, and then answers late for seconds. A first connection that
+ * opens only after a long time suggests this. For a limited time, this node then avoids second dials, which would add
+ * to the load, and reads its sockets before a probe times out. A pause or lost packets look the same, so nothing else
+ * changes: readiness and handovers need all members to be dialled at once, and singletons with a majority need prompt
+ * suspicions.
  */
 final class NewNodes {
 
@@ -36,14 +37,11 @@ final class NewNodes {
         return context.wallMillis() - node.generation() < NEW_MILLIS;
     }
 
-    /**
-     * Records the time that the first connection to a peer has taken to open. A handshake that overlaps the time for
-     * which new nodes count as throttled does not prolong it.
-     */
+    /** Records the time that the first connection to a peer has taken to open. */
     void onMet(NodeId peer, long tookMillis) {
-        boolean overlaps = context.nowMillis() - tookMillis < throttledUntilMillis;
-        if (tookMillis >= SLOW_MILLIS && !overlaps && (isNew(peer) || isNew(context.self()))) {
-            throttledUntilMillis = context.nowMillis() + THROTTLED_HANDSHAKES * tookMillis;
+        if (tookMillis >= SLOW_MILLIS && (isNew(peer) || isNew(context.self()))) {
+            long untilMillis = context.nowMillis() + THROTTLED_HANDSHAKES * tookMillis;
+            throttledUntilMillis = Math.max(throttledUntilMillis, untilMillis);
         }
     }
 
