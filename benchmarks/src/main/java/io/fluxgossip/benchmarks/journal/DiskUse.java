@@ -29,7 +29,7 @@ record DiskUse(double fileMegabytes, double writtenPerByte) {
         SplittableRandom random = new SplittableRandom(1);
         try (DurableNodes files = new DurableNodes();
                 SimulatedCluster cluster =
-                        SimulatedCluster.of(1, 1, node -> node.storage(AwaitedStorage.of(files.storage())))) {
+                        SimulatedCluster.of(1, 1, node -> node.storage(AwaitedStorage.of(files.storageOf("n1"))))) {
             Topic<String, byte[]> topic = cluster.node("n1")
                     .topic(TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable(DurableNodes.BATCHED));
             IntConsumer write = key -> {

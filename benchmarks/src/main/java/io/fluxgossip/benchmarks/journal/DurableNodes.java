@@ -61,7 +61,7 @@ final class DurableNodes implements AutoCloseable {
         GossipNode node = RSocketGossip.cluster("journals")
                 .name(name)
                 .seeds(Seeds.fixed(seeds))
-                .node(spec -> spec.storage(storage()).meters(registry))
+                .node(spec -> spec.storage(storageOf(name)).meters(registry))
                 .startNow(LIMIT);
         nodes.add(node);
         node.topic(DURABLE);
@@ -122,15 +122,16 @@ final class DurableNodes implements AutoCloseable {
     }
 
     long fileBytes(String name) throws IOException {
-        return Files.size(directory.resolve(name + ".mv"));
+        return Files.size(directory.resolve(name).resolve(name + ".mv"));
     }
 
     Path directory() {
         return directory;
     }
 
-    Storage storage() {
-        return MvStorage.in(directory);
+    /** Each node needs a directory of its own. */
+    Storage storageOf(String name) {
+        return MvStorage.in(directory.resolve(name));
     }
 
     @Override
